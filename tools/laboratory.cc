@@ -14,12 +14,16 @@ namespace frag {
 namespace {
 
 struct LaboratoryArguments {
-  std::string state, address, certificate, key, grid, encoder, name;
+  std::string state, address, certificate, key, grid, encoder, records;
+  std::string name, project, target;
   std::string device = "auto";
   std::vector<std::string> offers, programs;
   std::uint64_t quota = std::uint64_t{50} << 30;
+  std::uint64_t disk = 0, min_free = std::uint64_t{256} << 20, task_memory = 0;
+  double task_minutes = 24 * 60;
   int port = 0, tls_port = 0;
   bool is_behind_proxy = false, renews = false, json = false;
+  bool is_returning = false, is_newcomer = false, is_forced = false, is_dry_run = false;
 };
 
 using SharedLaboratory = std::shared_ptr<LaboratoryArguments>;
@@ -37,6 +41,17 @@ void hand_over(const char* what, const LaboratoryArguments& given) {
                    {"offers", given.offers},
                    {"programs", given.programs},
                    {"quota", given.quota},
+                   {"records", given.records},
+                   {"disk", given.disk},
+                   {"min_free", given.min_free},
+                   {"task_minutes", given.task_minutes},
+                   {"task_memory", given.task_memory},
+                   {"project", given.project},
+                   {"target", given.target},
+                   {"returning", given.is_returning},
+                   {"newcomer", given.is_newcomer},
+                   {"force", given.is_forced},
+                   {"dry_run", given.is_dry_run},
                    {"port", given.port},
                    {"tls_port", given.tls_port},
                    {"behind_proxy", given.is_behind_proxy},
@@ -62,13 +77,83 @@ void add_commands_for_people(cli::Command& laboratory, const SharedLaboratory& a
   invite.argument("name", arguments->name, "Name of the person: letters, digits, - and _")
       .required();
   invite.flag("--renew", arguments->renews, "Replace the person's link; the old one ends at once");
-  add_for_state(laboratory, arguments, "revoke", "End a person's link at once",
+  const cli::Option returning =
+      invite.flag("--returning", arguments->is_returning,
+                  "Say that this is the revoked person of that name, who keeps their projects");
+  invite
+      .flag("--newcomer", arguments->is_newcomer,
+            "Say that this is another person; the revoked one leaves all projects")
+      .excludes(returning);
+  add_for_state(laboratory, arguments, "revoke", "End a person's link and tasks at once",
                 "frag laboratory revoke anna --state lab")
       .argument("name", arguments->name, "Name of the person")
       .required();
-  add_for_state(laboratory, arguments, "list", "List the people and the projects",
+  add_for_state(laboratory, arguments, "list",
+                "List the people, and the projects with their sizes and last use",
                 "frag laboratory list --state lab")
       .flag("--json", arguments->json, "Print JSON");
+}
+
+void add_commands_for_projects(cli::Command& laboratory, const SharedLaboratory& arguments) {
+  const auto add = [&](const char* name, const char* summary,
+                       const char* example) -> cli::Command& {
+    cli::Command& command = add_for_state(laboratory, arguments, name, summary, example);
+    command.argument("project", arguments->project, "Id of the project, or its name").required();
+    return command;
+  };
+  add_for_state(laboratory, arguments, "tasks", "List the tasks that run or wait",
+                "frag laboratory tasks --state lab")
+      .flag("--json", arguments->json, "Print JSON");
+  add("stop", "Stop the task of a project", "frag laboratory stop 3f9a01c2b7de --state lab");
+  add("hand-over", "Make a person a member of a project, in place of those without a link",
+      "frag laboratory hand-over Biopsies ben --state lab")
+      .argument("name", arguments->name, "Name of the person")
+      .required();
+  add("quota", "Set the disk space of a project",
+      "frag laboratory quota Biopsies 200GiB --state lab")
+      .argument("size", arguments->quota, "Most bytes (0: the laboratory's --quota)")
+      .bytes(cli::KiloIs::binary)
+      .required();
+  add("delete", "Delete a project with all its files, also on the grid",
+      "frag laboratory delete Biopsies --force --state lab")
+      .flag("--force", arguments->is_forced, "Delete it; without this, only say what would go");
+  cli::Command& withdraw = add_for_state(laboratory, arguments, "withdraw",
+                                         "Withdraw a patient from all projects, with their models",
+                                         "frag laboratory withdraw P-017 --dry-run --state lab");
+  withdraw
+      .argument("patient", arguments->name,
+                "Whole word in the paths of the files, or a specimen in a table of labels")
+      .required();
+  withdraw.flag("--dry-run", arguments->is_dry_run, "Only list the files");
+  withdraw.flag("--json", arguments->json, "Print JSON");
+}
+
+void add_commands_for_records(cli::Command& laboratory, const SharedLaboratory& arguments) {
+  add_for_state(laboratory, arguments, "log", "Print who has done what",
+                "frag laboratory log --state lab")
+      .flag("--json", arguments->json, "Print JSON");
+  cli::Command& backup = add_for_state(laboratory, arguments, "backup",
+                                       "Copy the state folder, also while it is served",
+                                       "frag laboratory backup /backup/lab-2027-01-31 --state lab");
+  backup.argument("folder", arguments->target, "New folder for the copy").required();
+  backup.flag("--json", arguments->json, "Print JSON");
+  add_for_state(laboratory, arguments, "check", "Check a state folder, a backup or a restored one",
+                "frag laboratory check --state /backup/lab-2027-01-31")
+      .flag("--json", arguments->json, "Print JSON");
+}
+
+void add_limits(cli::Command& command, LaboratoryArguments& arguments) {
+  const auto add_size = [&](const char* name, std::uint64_t& bytes, const char* help) {
+    return command.option(name, bytes, help).bytes(cli::KiloIs::binary);
+  };
+  add_size("--quota", arguments.quota, "Most bytes of a project, such as 200GiB");
+  add_size("--disk", arguments.disk, "Most bytes of all projects together")
+      .default_text("no limit");
+  add_size("--min-free", arguments.min_free, "Disk space that uploads and tasks must leave free");
+  command.option("--task-minutes", arguments.task_minutes, "Most minutes that a task may run")
+      .positive();
+  add_size("--task-memory", arguments.task_memory, "Most memory of a project while its task runs")
+      .default_text("half of this machine's");
 }
 
 void add_options_for_tls(cli::Command& command, LaboratoryArguments& arguments) {
@@ -112,14 +197,20 @@ void add_laboratory(cli::Command& program) {
   command
       .option("--state", arguments->state, "Folder for all projects, with their images and models")
       .value_name("DIR");
+  command
+      .option("--records", arguments->records,
+              "Folder for the log, by which a restored laboratory repeats withdrawals")
+      .value_name("DIR")
+      .default_text("in ~/.local/state/libfrag/laboratories");
+  command.settings_file("--config",
+                        "Read these options from a TOML file; the command line overrides it");
   add_options_for_tls(command, *arguments);
   command
       .option("--offer", arguments->offers,
               "Folder from which every person may choose images; may be repeated")
       .value_name("DIR")
       .one_value_each();
-  command.option("--quota", arguments->quota, "Most bytes of a project, such as 200GiB")
-      .bytes(cli::KiloIs::binary);
+  add_limits(command, *arguments);
   command
       .option("--grid", arguments->grid,
               "Owner's invitation to a grid, which a project uses once a member agrees")
@@ -139,6 +230,8 @@ void add_laboratory(cli::Command& program) {
       .value_name("DIR")
       .one_value_each();
   add_commands_for_people(command, arguments);
+  add_commands_for_projects(command, arguments);
+  add_commands_for_records(command, arguments);
   command.action([arguments] {
     if (arguments->state.empty() || arguments->address.empty())
       throw Error(Errc::usage,

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "libfrag/base/text.h"
+#include "server/health.h"
 
 namespace frag::aggregator {
 namespace {
@@ -30,11 +31,7 @@ Json warnings_of(const Vitals& vitals) {
 }  // namespace
 
 http::Response health_of(const Vitals& vitals) {
-  if (!vitals.trouble.empty()) return http::Response::problem(503, vitals.trouble);
-  const Json warnings = warnings_of(vitals);
-  return http::Response::json({{"status", warnings.empty() ? "ok" : "degraded"},
-                               {"version", FRAG_VERSION},
-                               {"warnings", warnings}});
+  return health_answer(vitals.trouble, warnings_of(vitals));
 }
 
 void append_vitals(http::MetricsText& out, const Vitals& vitals) {

@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 frag_program(frag-workbench server/workbench HELPER
   USES libfrag/fetch libfrag/report server/access)
+# One unit of both would take minutes to compile after every change.
+frag_units(frag-workbench ${CMAKE_CURRENT_SOURCE_DIR} laboratory/)
+target_compile_definitions(frag-workbench PRIVATE ${FRAG_VERSION_MACRO})
 target_compile_definitions(frag-workbench PRIVATE FRAG_LEAFLET="${FRAG_LEAFLET}")
 
 file(GLOB pages CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}

@@ -45,7 +45,7 @@ class ClassTable {
   std::int64_t next_in(const char* title, std::int64_t first) const;
 
   Project& project_;
-  const std::unique_lock<std::recursive_mutex> lock_;
+  const std::unique_lock<WritingMutex> lock_;
   const std::filesystem::path file_;
   NamedRows table_;
 };

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/workbench/contents.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <set>
 #include <utility>
@@ -57,12 +59,20 @@ std::string stamp_of(const fs::path& file) {
   return Json{facts.st_ino, facts.st_size, facts.st_mtim.tv_sec, facts.st_mtim.tv_nsec}.dump();
 }
 
+bool can_open(const fs::path& file) {
+  const int fd = stamp_of(file).empty() ? -1 : ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd >= 0) ::close(fd);
+  return fd >= 0;
+}
+
 std::string Contents::of(const fs::path& file) {
   const std::string stamp = stamp_of(file);
   if (stamp.empty() || !may_read(file)) return {};
   const std::lock_guard lock(mutex_);
   auto& [known_stamp, content] = known_[file.string()];
-  if (known_stamp != stamp) content = read_content(file);
+  if (known_stamp == stamp) return content;
+  if (!can_open(file)) return {};
+  content = read_content(file);
   known_stamp = stamp;
   return content;
 }

@@ -26,6 +26,9 @@ class Contents {
   std::map<std::string, std::pair<std::string, std::string>> known_;  // stamp and content, by path
 };
 
+// Whether it is a file that this process can open. Unlike may_read(), it knows the confinement.
+bool can_open(const std::filesystem::path& file);
+
 // It changes when a file is written or replaced; empty if there is none.
 std::string stamp_of(const std::filesystem::path& file);
 

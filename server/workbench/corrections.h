@@ -64,7 +64,7 @@ class CorrectionTable {
   void store();
 
   Project& project_;
-  const std::unique_lock<std::recursive_mutex> lock_;
+  const std::unique_lock<WritingMutex> lock_;
   const std::string folder_;
   const LabelRule rule_;
   const bool is_sorted_;

@@ -49,10 +49,24 @@ void check_device(const std::string& name) {
               "--device " + name + ": unknown device; use auto, cpu, cuda or cuda:NUMBER");
 }
 
+void WritingMutex::lock() {
+  std::unique_lock lock(mutex_);
+  if (depth_ == 0 && !file_.empty())
+    held_.emplace(FileLock::wait(file_, {.without = WithoutLocks::proceed}));
+  ++depth_;
+  lock.release();  // NOLINT(bugprone-unused-return-value): unlock() does that
+}
+
+void WritingMutex::unlock() {
+  if (--depth_ == 0) held_.reset();
+  mutex_.unlock();
+}
+
 Project::Project(fs::path root, const fs::path& work, Terms terms)
     : root_(std::move(root)),
       work_(work_folder_for(root_, work).parent_path()),
       terms_(std::move(terms)),
+      mutex_(terms_.is_shared ? work_.parent_path() / kWritingLock : fs::path()),
       consents_(terms_.is_shared, terms_.invitation) {
   check_device(terms_.device);
   const fs::path way = work_.lexically_relative(root_);

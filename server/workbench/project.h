@@ -5,10 +5,12 @@
 // Thread-safe.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <mutex>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "libfrag/base/file_lock.h"
@@ -27,8 +29,29 @@ struct Terms {
   // It is a project of a laboratory, whose members are not trusted with this machine. They can add
   // and remove images, and its tasks wait for their turn.
   bool is_shared = false;
-  std::string encoder{};               // of a shared one; empty: the usual one
-  std::filesystem::path invitation{};  // of a shared one, to its grid; empty: none
+  std::string encoder{};                         // of a shared one; empty: the usual one
+  std::filesystem::path invitation{};            // of a shared one, to its grid; empty: none
+  std::vector<std::filesystem::path> folders{};  // the offered ones that its images link to
+  std::string secret{};                          // for digests of names, which others may read
+  double task_minutes = 0;                       // a task fails after that time; 0: never
+  std::uint64_t task_memory = 0;                 // the same for the bytes of all its commands
+};
+
+// Next to the work folder of a shared project. A backup locks it to get one state of the files.
+inline constexpr const char* kWritingLock = "writing.lock";
+
+// A recursive mutex that also locks `file`, unless that is empty.
+class WritingMutex {
+ public:
+  explicit WritingMutex(std::filesystem::path file) : file_(std::move(file)) {}
+  void lock();
+  void unlock();
+
+ private:
+  const std::filesystem::path file_;
+  std::recursive_mutex mutex_;  // guards the two below
+  int depth_ = 0;
+  std::optional<FileLock> held_;
 };
 
 class Project {
@@ -40,6 +63,7 @@ class Project {
 
   const std::filesystem::path& root() const { return root_; }
   const std::filesystem::path& work() const { return work_; }
+  const Terms& terms() const { return terms_; }
   bool is_shared() const { return terms_.is_shared; }
   // Call before writing. Makes the work folder; HttpError 409 if another workbench has it.
   void claim();
@@ -58,7 +82,7 @@ class Project {
   void save(const Settings& settings);
 
   // To hold while a file of the work folder is read, changed and written.
-  std::unique_lock<std::recursive_mutex> lock() { return std::unique_lock(mutex_); }
+  std::unique_lock<WritingMutex> lock() { return std::unique_lock(mutex_); }
 
   Contents& contents() { return contents_; }
   Consents& consents() { return consents_; }
@@ -66,7 +90,7 @@ class Project {
  private:
   const std::filesystem::path root_, work_;
   const Terms terms_;
-  std::recursive_mutex mutex_;  // guards lock_ and the writing of files
+  WritingMutex mutex_;  // guards lock_ and the writing of files
   std::optional<FileLock> lock_;
   Contents contents_;
   Consents consents_;

@@ -2,11 +2,13 @@
 #include "server/workbench/project_routes.h"
 
 #include <algorithm>
+#include <functional>
 #include <set>
 #include <vector>
 
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/dataset/user_record.h"
 #include "server/workbench/all_folders.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
@@ -14,6 +16,7 @@
 #include "server/workbench/listing.h"
 #include "server/workbench/model_files.h"
 #include "server/workbench/models.h"
+#include "server/workbench/offered_folders.h"
 #include "server/workbench/point_counts.h"
 #include "server/workbench/query.h"
 #include "server/workbench/results.h"
@@ -23,6 +26,7 @@
 #include "server/workbench/training.h"
 #include "server/workbench/uploads.h"
 #include "server/workbench/withdrawal.h"
+#include "server/workbench/withdrawn_files.h"
 
 namespace frag::workbench {
 namespace {
@@ -41,6 +45,7 @@ Json project_json(Project& project, const std::string& files) {
           {"studies", list_studies(project)},
           {"grid", project.consents().grid_address()},
           {"shared", project.is_shared()},
+          {"away", notes_on_away_folders(project)},
           {"reviews", digest_of_reviews(project)},
           {"reading", options_of_reading()},
           {"upload_chunk", kUploadChunk},
@@ -92,6 +97,7 @@ Json images_json(Project& project) {
   list["corrections"] = corrections;
   for (std::string& note : table.notes()) list["notes"].push_back(std::move(note));
   for (std::string& note : notes_on_reviews(project)) list["notes"].push_back(std::move(note));
+  for (std::string& note : notes_on_away_folders(project)) list["notes"].push_back(std::move(note));
   list["authors"] = table.authors();
   constexpr std::size_t kMostColours = 1000;
   std::set<std::string> classes;
@@ -102,6 +108,33 @@ Json images_json(Project& project) {
   names.resize(std::min(names.size(), kMostColours));
   list["colours"] = ClassTable(project).colours(names);
   return list;
+}
+
+Traces traces_in(const http::Request& request) {
+  constexpr std::uint64_t kMostBytes = std::uint64_t{1} << 30;
+  return traces_from_json(parse_json(http::read_body(request, kMostBytes), "the request"));
+}
+
+// From its first step on, the project refuses these files. If it has none, its task goes on.
+Json withdraw_traced(Project& project, Tasks& tasks, Labelling& labelling, const Traces& traces) {
+  {
+    const auto lock = project.lock();  // an upload is either among the files, or sees this
+    record_withdrawal(dataset_of_training(project.work()), traces.marks, {});
+  }
+  const TracedFiles found = files_with_traces(project, traces);
+  const auto unmarked =
+      std::ranges::count_if(paths_of(project, found.named), std::not_fn(can_open));
+  Json done{{"files", 0}, {"models", 0}, {"results", 0}, {"originals", 0}};
+  if (found.any()) {
+    tasks.instead_of_task("images were withdrawn", [&] {
+      tasks.forget_last();
+      labelling.forget_images();
+      done = withdraw_files(project, found.named, traces.marks);
+    });
+  }
+  done["imported"] = count_imported_models(project);
+  done["unread"] = found.unread + static_cast<std::uint64_t>(unmarked);
+  return done;
 }
 
 // Adds a route whose answer is JSON.
@@ -287,17 +320,33 @@ void add_shared_routes(http::Router& router, Project& project, Tasks& tasks, Lab
     tasks.between_tasks([&] { remove_files(project, named); });
     return Json{{"files", named.files.size() + named.uploads.size()}};
   });
-  add("POST", "/v1/withdrawal", [&, files_in](Asked request) {
-    const NamedFiles named = files_in(request);
-    Json deleted;
-    tasks.between_tasks([&] {
-      tasks.forget_last();
-      labelling.forget_images();
-      deleted = withdraw_files(project, named);
-    });
-    return deleted;
-  });
   // The laboratory passes on no request of a member for these.
+  add("POST", "/inner/traces", [&, files_in](Asked request) {
+    const NamedFiles named = files_in(request);
+    tasks.between_tasks([] {});
+    return to_json(traces_of(project, named));
+  });
+  add("POST", "/inner/copies", [&](Asked request) {
+    const NamedFiles named = files_with_traces(project, traces_in(request)).named;
+    Json found{{"traces", to_json(Traces())}, {"files", named.files}, {"uploads", named.uploads}};
+    if (!named.files.empty()) found["traces"] = to_json(traces_of(project, named));
+    return found;
+  });
+  add("POST", "/inner/patient", [&](Asked request) {
+    return find_patient(project, json_get<std::string>(json_in(request), "name", "the request"));
+  });
+  add("POST", "/inner/withdrawal", [&](Asked request) {
+    return withdraw_traced(project, tasks, labelling, traces_in(request));
+  });
+  add("GET", "/inner/away", [&](Asked) {
+    std::vector<fs::path> away = project.terms().folders;
+    std::erase_if(away, [](const fs::path& folder) { return !is_away(folder); });
+    return Json(away);
+  });
+  add("POST", "/inner/stop", [&](Asked request) {
+    tasks.stop(json_get<std::string>(json_in(request), "reason", "the request"));
+    return Json::object();
+  });
   add("GET", "/inner/task", [&](Asked) { return tasks.describe(); });
   add("POST", "/inner/turn", [&](Asked request) {
     tasks.give_turn(json_get<std::int64_t>(json_in(request), "asked", "the request"));

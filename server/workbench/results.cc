@@ -16,6 +16,7 @@
 #include "libfrag/labels/tables/folder_tables.h"
 #include "libfrag/labels/tables/named_rows.h"
 #include "server/workbench/models.h"
+#include "server/workbench/offered_folders.h"
 #include "server/workbench/point_counts.h"
 #include "server/workbench/reviews.h"
 #include "server/workbench/strokes.h"
@@ -29,6 +30,7 @@ namespace fs = std::filesystem;
 using Words = std::vector<std::string>;
 
 fs::path images_of_task(const Project& project, const Json& asked) {
+  if (!asked.contains("upload")) require_all_folders(project);
   fs::path images = asked.contains("upload")
                         ? upload_folder(project, json_get<int>(asked, "upload", "task"))
                         : below(project.root(), json_get<std::string>(asked, "folder", "task"));
@@ -214,7 +216,8 @@ TaskPlan plan_applying(Project& project, const Task& task) {
   asked["command"] = command;
   if (!fs::exists(folder / kDone)) fs::remove(folder / kPointTable);  // it has no class yet
   const fs::path data = folder / (task.kind == "test" ? "verdict.json" : "classes.json");
-  return {command, data, [folder, data, asked] {
+  return {command, data,
+          [folder, data, asked] {
             const Json found = read_json(data);
             Json done = asked;
             if (found.contains("images")) done["images"] = found["images"].size();
@@ -225,7 +228,8 @@ TaskPlan plan_applying(Project& project, const Task& task) {
               carry_points(folder.parent_path() / std::to_string(earlier), folder);
             done["when"] = std::time(nullptr);
             write_json(folder / kDone, done);
-          }};
+          },
+          !asked.contains("upload")};
 }
 
 void remove_result(Project& project, int number) {

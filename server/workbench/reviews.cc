@@ -213,7 +213,7 @@ void remove_reviews_without_file(Project& project) {
   const auto lock = project.lock();
   NamedRows table = read_reviews(project);
   const auto is_gone = [&](const auto& row) {
-    return !fs::exists(file_of_review(project, path_of_review(table, row)));
+    return !fs::exists(fs::symlink_status(file_of_review(project, path_of_review(table, row))));
   };
   if (std::erase_if(table.rows, is_gone) > 0) table.write(project.work() / kReviewTable);
 }

@@ -7,6 +7,8 @@
 #include "libfrag/base/child_process.h"
 #include "libfrag/base/events.h"
 #include "libfrag/http/message.h"
+#include "server/workbench/offered_folders.h"
+#include "server/workbench/task_limits.h"
 
 namespace frag::workbench {
 
@@ -16,7 +18,6 @@ Tasks::Tasks(Project& project, std::function<TaskPlan(const Task&)> plan)
       file_(project.work() / "task.json"),
       log_(project.work() / "task.log") {
   if (!std::filesystem::exists(file_)) return;
-  const std::lock_guard lock(mutex_);
   try {
     state_ = read_json(file_);
     if (json_get<std::string>(state_, "state", file_) != "running") return;
@@ -38,7 +39,16 @@ Tasks::Tasks(Project& project, std::function<TaskPlan(const Task&)> plan)
 void Tasks::start(const std::function<Task()>& prepare, const std::string& person) {
   using std::chrono::duration_cast, std::chrono::milliseconds, std::chrono::system_clock;
   const auto now = duration_cast<milliseconds>(system_clock::now().time_since_epoch()).count();
-  between_tasks([&] { launch(prepare(), false, {{"by", person}, {"asked", now}}); });
+  between_tasks([&] {
+    const auto files = project_.lock();
+    launch(prepare(), false, {{"by", person}, {"asked", now}});
+  });
+}
+
+void Tasks::stop(const std::string& reason) {
+  const std::lock_guard lock(mutex_);
+  reason_to_stop_ = reason;
+  stopped_ = true;
 }
 
 void Tasks::give_turn(std::int64_t asked) {
@@ -47,15 +57,29 @@ void Tasks::give_turn(std::int64_t asked) {
 }
 
 void Tasks::forget_last() {
+  const std::lock_guard lock(mutex_);
   std::filesystem::remove(file_);
   said_.clear();
   state_ = nullptr;
 }
 
-void Tasks::between_tasks(const std::function<void()>& work) {
+bool Tasks::is_running() const {
   const std::lock_guard lock(mutex_);
-  if (state_.is_object() && state_["state"] == "running")
+  return state_.is_object() && state_["state"] == "running";
+}
+
+void Tasks::between_tasks(const std::function<void()>& work) {
+  const std::lock_guard lock(between_mutex_);
+  if (is_running())
     throw http::HttpError(409, "another task is still running; wait for it, or stop it");
+  project_.claim();
+  work();
+}
+
+void Tasks::instead_of_task(const std::string& reason, const std::function<void()>& work) {
+  const std::lock_guard lock(between_mutex_);
+  stop(reason);
+  while (is_running()) std::this_thread::sleep_for(std::chrono::milliseconds(20));
   project_.claim();
   work();
 }
@@ -64,7 +88,11 @@ void Tasks::launch(const Task& task, bool resumed, const Json& origin) {
   TaskPlan plan = plan_(task);
   Json state = {{"kind", task.kind},  {"number", task.number},   {"state", "running"},
                 {"resumed", resumed}, {"command", plan.command}, {"problem", ""}};
-  if (project_.is_shared()) state.update(origin);
+  if (project_.is_shared()) {
+    state.update(origin);
+    state["encoders"] = plan.encoders;
+  }
+  const std::lock_guard lock(mutex_);
   write_json(file_, state);
   said_.clear();
   state_ = state;
@@ -84,17 +112,25 @@ void Tasks::run(const std::stop_token& ending, const TaskPlan& plan) {
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
     return !stopped_ && !ending.stop_requested();
   };
-  while (!has_turn_) {
-    if (!goes_on()) return stopped_ ? end("stopped", "") : void();
+  while (!has_turn_ && goes_on()) {
   }
+  if (stopped_ || ending.stop_requested()) return stopped_ ? end("stopped", "") : void();
+  if (plan.reads_images) require_all_folders(project_);
   ChildProcess child(guarded(plan.command, "task.lock"), project_.work(), log_, plan.data);
-  while (!child.status() && goes_on()) {
+  TaskLimits limits(project_.terms());
+  std::string excess;
+  while (!child.status() && goes_on() && (excess = limits.excess()).empty()) {
   }
   child.stop();
   const int status = child.status().value_or(1);
   if (status == 0) {
+    if (plan.reads_images) require_all_folders(project_);
+    auto files = project_.lock();
     plan.finish();
+    files.unlock();
     end("done", "");
+  } else if (!excess.empty()) {
+    end("failed", excess);
   } else if (stopped_) {
     end("stopped", "");
   } else if (!ending.stop_requested()) {
@@ -108,7 +144,7 @@ void Tasks::run(const std::stop_token& ending, const TaskPlan& plan) {
 void Tasks::end(const char* state, const std::string& problem) {
   const std::lock_guard lock(mutex_);
   state_["state"] = state;
-  state_["problem"] = problem;
+  state_["problem"] = state_["state"] == "stopped" ? reason_to_stop_ : problem;
   try {
     write_json(file_, state_);
   } catch (const Error& error) {
@@ -121,7 +157,10 @@ Json Tasks::describe() const {
   Json state = state_;
   if (state.is_null()) return state;
   state.update(said_.describe());
-  if (project_.is_shared()) state["waiting"] = state["state"] == "running" && !has_turn_;
+  if (project_.is_shared()) {
+    state["waiting"] = state["state"] == "running" && !has_turn_;
+    state["stopping"] = state["state"] == "running" && stopped_;
+  }
   return state;
 }
 

@@ -22,10 +22,15 @@ struct Task {
   int number = 0;    // of the model, test, result, study or export that it makes
 };
 
+// As `fragtrain models --download` names the usual encoders.
+inline constexpr const char *kForImages = "images", *kForMaps = "maps";
+
 struct TaskPlan {
-  std::vector<std::string> command;  // runs in the work folder
-  std::filesystem::path data;        // takes its standard output; empty: the log does
-  std::function<void()> finish;      // after it has succeeded
+  std::vector<std::string> command;     // runs in the work folder
+  std::filesystem::path data;           // takes its standard output; empty: the log does
+  std::function<void()> finish;         // after it has succeeded
+  bool reads_images = false;            // so it fails if one of their folders is away
+  std::vector<std::string> encoders{};  // that it may need: kForImages, kForMaps
 };
 
 class Tasks {
@@ -35,20 +40,24 @@ class Tasks {
 
   // HttpError 409 while one runs; otherwise `prepare` writes the files that the task needs.
   void start(const std::function<Task()>& prepare, const std::string& person);
-  void stop() { stopped_ = true; }
+  // `reason` becomes its problem, unless the one who looks at the page has stopped it.
+  void stop(const std::string& reason = "");
   // Lets the task of a shared project begin, if it was asked for at that time.
   void give_turn(std::int64_t asked);
   // Calls `work` while none can start. HttpError 409 if one runs.
   void between_tasks(const std::function<void()>& work);
-  // Within that: removes all traces of the last one.
+  // The same, but it stops one that runs.
+  void instead_of_task(const std::string& reason, const std::function<void()>& work);
+  // Within those: removes all traces of the last one.
   void forget_last();
 
   // Null before the first task. Else "kind", "number", "state" (running, done, stopped or failed),
   // "resumed", "command", "problem", and the keys of CommandLog::describe(). In a shared project
-  // also "by", "asked" (in milliseconds since 1970) and "waiting".
+  // also "by", "asked" (in milliseconds since 1970), "waiting", "stopping" and "encoders".
   Json describe() const;
 
  private:
+  bool is_running() const;
   void launch(const Task& task, bool resumed, const Json& origin);
   void run(const std::stop_token& ending, const TaskPlan& plan);
   void end(const char* state, const std::string& problem);
@@ -57,9 +66,11 @@ class Tasks {
   const std::function<TaskPlan(const Task&)> plan_;
   const std::filesystem::path file_, log_;
   std::atomic<bool> stopped_ = false, has_turn_ = false;
+  std::mutex between_mutex_;  // held between tasks; that can be long, so describe() does not wait
   mutable std::mutex mutex_;  // guards all below
   mutable CommandLog said_{log_};
   Json state_;
+  std::string reason_to_stop_;
   std::jthread thread_;  // last, so that it ends first
 };
 

@@ -7,11 +7,13 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/folder_change.h"
+#include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/label_sheet.h"
 #include "server/workbench/models.h"
+#include "server/workbench/offered_folders.h"
 #include "server/workbench/reviews.h"
 #include "server/workbench/strokes.h"
 #include "server/workbench/surveyed.h"
@@ -48,6 +50,12 @@ std::string unit_to_learn(const Settings& settings) {
 
 Task prepare_training(Project& project, const Json& asked, int used) {
   const Settings settings = project.settings();
+  require_all_folders(project);
+  if (const double most = project.terms().task_minutes;
+      most > 0 && settings.minutes > std::max(most, Settings().minutes)) {
+    throw Error(Errc::bad_input, "the operator allows a task at most " + format_seconds(60 * most) +
+                                     "; give the training fewer minutes");
+  }
   const Surveyed surveyed(below(project.root(), settings.folder), settings);
   if (!surveyed.survey.problem.empty())
     throw Error(Errc::bad_input, "it is unclear where the classes are; choose that under Images");
@@ -98,16 +106,21 @@ TaskPlan plan_training(Project& project, int number) {
   if (has_network && fs::exists(project.work() / kTraining / kNetworkOfLastRun))
     command.emplace_back("--warm-start");
   if (on_grid) add("--invitation", project.consents().invitation_file());
+  std::vector<std::string> encoders;
   if (settings.from_scratch) {
     command.emplace_back("--from-scratch");
-  } else if (std::string from = project.encoder_option(settings); !from.empty()) {
-    command.push_back(std::move(from));
+  } else {
+    if (std::string from = project.encoder_option(settings); !from.empty())
+      command.push_back(std::move(from));
+    encoders.emplace_back(kForImages);
+    if (has_network) encoders.emplace_back(kForMaps);
   }
   if (const std::string title = json_get_or(made, "title", std::string(), kMade); !title.empty())
     command.push_back("--title=" + title);
   command = project.on_device(std::move(command));
   made["command"] = command;
-  return {command, {}, [&project, number, made] { keep_model(project, number, made); }};
+  return {
+      command, {}, [&project, number, made] { keep_model(project, number, made); }, true, encoders};
 }
 
 Json training_curves(const Project& project) {

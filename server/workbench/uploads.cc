@@ -133,47 +133,19 @@ std::uint64_t receive_file(Project& project, const fs::path& folder, const http:
 
   const bool is_whole =
       stored == chunk.size && (chunk.digest.empty() || digest_of_chunks(partial) == chunk.digest);
-  const bool is_barred = is_whole && WithdrawnFiles(project).has(partial);
+  const WithdrawnFiles withdrawn(project);
+  bool is_barred = is_whole && withdrawn.has(partial);
+  const auto files = project.lock();
+  if (const WithdrawnFiles now(project); is_whole && now.marks() != withdrawn.marks())
+    is_barred = now.has(partial);
   if (!is_whole || is_barred) fs::remove(partial);
   if (!is_whole) throw http::HttpError(400, name + " has not arrived whole; drop it again");
   if (is_barred) throw http::HttpError(410, name + " was withdrawn from this project");
-  const auto files = project.lock();
   if (fs::exists(fs::symlink_status(path)))
     throw http::HttpError(409, "two files are named " + name + "; rename one");
   make_folders(path.parent_path());
   rename_durable(partial, path);
   return stored;
-}
-
-Json link_folder(Project& project, const fs::path& outside) {
-  const std::string name = outside.filename();
-  const fs::path inside = below(project.root(), name);
-  const WithdrawnFiles withdrawn(project);
-  std::uint64_t added = 0, barred = 0, passed = 0;
-  for (auto entry =
-           fs::recursive_directory_iterator(outside, fs::directory_options::skip_permission_denied);
-       entry != fs::recursive_directory_iterator(); ++entry) {
-    if (entry->path().filename().string().starts_with('.')) {
-      entry.disable_recursion_pending();
-      continue;
-    }
-    if (fs::is_directory(entry->symlink_status())) continue;
-    std::error_code broken;
-    const fs::path file = fs::canonical(entry->path(), broken);
-    const fs::path link = inside / entry->path().lexically_relative(outside);
-    if (fs::equivalent(link, file, broken)) continue;
-    if (!is_within(file, outside) || !fs::is_regular_file(file, broken) || !may_read(file) ||
-        fs::exists(fs::symlink_status(link))) {
-      ++passed;
-    } else if (withdrawn.has(file)) {
-      ++barred;
-    } else {
-      make_folders(link.parent_path());
-      fs::create_symlink(file, link);
-      ++added;
-    }
-  }
-  return {{"folder", name}, {"added", added}, {"withdrawn", barred}, {"passed", passed}};
 }
 
 }  // namespace frag::workbench

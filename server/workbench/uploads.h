@@ -34,8 +34,4 @@ std::filesystem::path upload_folder(const Project& project, int number);
 std::uint64_t receive_file(Project& project, const std::filesystem::path& folder,
                            const http::Request& request);
 
-// Links each file of a folder outside the project from a folder of its name among the images.
-// Returns that `folder`, and how many files were `added`, `withdrawn` before, or `passed` over.
-Json link_folder(Project& project, const std::filesystem::path& outside);
-
 }  // namespace frag::workbench

@@ -3,35 +3,22 @@
 // Takes files out of a shared project.
 #pragma once
 
-#include <filesystem>
-#include <set>
-#include <string>
-#include <vector>
-
 #include "server/workbench/project.h"
+#include "server/workbench/traces.h"
 
 namespace frag::workbench {
 
-// `files` are below the root, and `uploads` are like "3/a.png".
-struct NamedFiles {
-  std::set<std::string> files, uploads;
-};
-
-// Of all files below a folder, which need not exist.
-std::set<std::string> names_below(const std::filesystem::path& folder);
-
-// HttpError 404 if one does not exist; errors as below().
+// Errors as paths_of().
 void remove_files(Project& project, const NamedFiles& named);
 
-// Removes them for good, with their copies under other names, their other channels, their masks and
-// labels, and all that was computed from them. Call it while no command of the project runs. It can
-// be repeated after an interruption. Returns the numbers of `files`, `models` and `results` that it
-// has deleted, and as `left_on` what delete_copies_on_grid() returns.
-Json withdraw_files(Project& project, NamedFiles named);
+// Nobody knows what they have learned from, so a withdrawal leaves them, and says so.
+std::int64_t count_imported_models(const Project& project);
 
-// Deletes the copies of its images that the project with that work folder has sent to a grid.
-// Returns the addresses of grids that keep one, because the operator no longer offers them.
-// HttpError 502 if the grid does not answer.
-std::vector<std::string> delete_copies_on_grid(const std::filesystem::path& work);
+// Removes what files_with_traces() has found for these marks, with the labels and all that was
+// computed from it. Call it while no command of the project runs. It can be repeated after an
+// interruption. Returns the numbers of `files`, `models` and `results` that it has deleted, and of
+// the `originals` in offered folders, which stay. `copies` is as
+// copies_on_grids(); the caller deletes those.
+Json withdraw_files(Project& project, const NamedFiles& named, const Marks& marks);
 
 }  // namespace frag::workbench

@@ -1,162 +1,306 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/workbench/laboratory/commands.h"
 
+#include <grp.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <iostream>
-#include <optional>
 
-#include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/file_lock.h"
-#include "libfrag/base/folder_change.h"
 #include "libfrag/base/formats/text_table.h"
-#include "libfrag/base/own_folder.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
-#include "libfrag/http/invitation.h"
-#include "libfrag/http/server/server.h"
-#include "server/access/tls_front.h"
-#include "server/confinement.h"
-#include "server/listen.h"
-#include "server/workbench/laboratory/laboratory.h"
-#include "server/workbench/laboratory/project_process.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/http/client/client.h"
+#include "server/access/token_file.h"
+#include "server/workbench/laboratory/backup.h"
+#include "server/workbench/laboratory/people.h"
+#include "server/workbench/laboratory/project_record.h"
+#include "server/workbench/laboratory/serving.h"
+#include "server/workbench/traces.h"
 
 namespace frag::workbench {
 namespace {
 
 namespace fs = std::filesystem;
 
-std::string url_of(const PublicAddress& address) {
-  constexpr int kUsualPort = 443;
-  const std::string text = address.text();
-  return "https://" + (address.port == kUsualPort ? text.substr(0, text.rfind(':')) : text) + "/";
+// Tables show ids that the operator types, so they must not be shortened.
+constexpr std::size_t kAnyWidth = 1000;
+
+// The server could not open what root writes into its folders. `made` becomes that user's too.
+void become_owner_of(const fs::path& state, const fs::path& made) {
+  struct stat folder {};
+  if (::geteuid() != 0 || ::stat(state.c_str(), &folder) != 0 || folder.st_uid == 0) return;
+  const bool gives = !made.empty() && fs::create_directories(made);
+  if ((gives && ::chown(made.c_str(), folder.st_uid, folder.st_gid) != 0) ||
+      ::setgroups(0, nullptr) != 0 || ::setgid(folder.st_gid) != 0 || ::setuid(folder.st_uid) != 0)
+    throw_errno("become the owner of", state);
 }
 
-void require_safe_place(const LaboratoryOptions& options) {
-  if (!can_confine()) {
-    throw Error(Errc::refused,
-                "this kernel lacks Landlock, which keeps projects apart; use Linux 5.19 or later "
-                "with Landlock enabled, or let each person run frag workbench");
+Json ask_server(const fs::path& state, const std::string& what, const Json& body) {
+  const std::string absent =
+      "no laboratory runs on " + state.string() + "; start it, and repeat this command";
+  if (!fs::exists(state / kOperatorFile)) throw Error(Errc::unavailable, absent);
+  const Json server = read_json(state / kOperatorFile);
+  if (server.value("state", "") != state ||
+      FileLock::try_lock(state, {.target = LockTarget::folder}))
+    throw Error(Errc::unavailable, absent);
+  http::Client client({.stall_timeout = std::chrono::hours(24),
+                       .bearer_token = json_get<std::string>(server, "token", kOperatorFile),
+                       .cancelled = stop_requested});
+  const auto url = json_get<std::string>(server, "url", kOperatorFile);
+  return client.post_json(url + "/operator/" + what, body).expect_ok(what).json(what);
+}
+
+// By its id, or by a name that only one has.
+fs::path folder_of_project(const fs::path& state, const std::string& named) {
+  std::vector<fs::path> found;
+  for (const fs::path& folder : project_folders(state)) {
+    if (folder.filename() == named) return folder;
+    if (problem_of_record(folder).empty() && read_project_record(folder).name == named)
+      found.push_back(folder);
   }
-  std::vector<fs::path> places = options.programs;
-  if (fs::path(options.encoder).is_absolute()) places.emplace_back(options.encoder);
-  for (const fs::path& place : places) {
-    if (!is_within(options.state, fs::weakly_canonical(place))) continue;
-    throw Error(Errc::usage, "every project can read " + place.string() +
-                                 ", so --state must not lie in it; choose another folder");
+  if (found.size() == 1) return found.front();
+  throw Error(found.empty() ? Errc::not_found : Errc::usage,
+              (found.empty() ? "no project is named " : "several projects are named ") +
+                  in_quotes(printable(named)) + "; give an id that frag laboratory list shows");
+}
+
+Json describe_project(const fs::path& folder) {
+  const std::string problem = problem_of_record(folder);
+  Json project = to_json(problem.empty() ? read_project_record(folder) : ProjectRecord());
+  std::int64_t last_use = time_of_arrival(folder / kLastUse);
+  if (last_use == 0) {  // of 0.5.0, or never opened
+    last_use = std::max(time_of_arrival(folder / "workbench.log"),
+                        time_of_arrival(folder / kProjectRecord));
   }
-  const fs::path& state = options.state;
-  if (is_foreign_folder(state, kLaboratoryFile))
-    throw Error(Errc::usage, state.string() + " has other files; give --state a new folder");
-  if (::geteuid() == 0)
-    tell_warning("people's files are decoded as root; better run this as a user of its own");
-}
-
-void prepare_state(const LaboratoryOptions& options, const PublicAddress& address) {
-  write_json(options.state / kLaboratoryFile, {{"address", url_of(address)}});
-  start_token_file(options.state / kPeopleFile);
-  if (!fs::exists(options.state / "key")) write_file_atomic(options.state / "key", random_hex(32));
-  if (options.grid.empty()) return void(fs::remove(options.invitation()));
-  if (!http::read_invitation(options.grid).of_grid)
-    throw Error(Errc::usage,
-                "--grid needs an owner's invitation, from fragagg invite --role submit");
-  write_file_atomic(options.invitation(), read_file(options.grid));
-}
-
-// Returns the folder for nginx.
-fs::path prepare_certificate(const LaboratoryOptions& options, const PublicAddress& address) {
-  const bool is_given = !options.certificate.empty();
-  fs::path folder = is_given ? options.state / "tls-given" : tls_folder_in(options.state);
-  if (is_given ||
-      (fs::exists(folder / "address") && read_file(folder / "address") != address.text()))
-    remove_tree(folder);
-  if (!is_given) {
-    prepare_tls(folder, address);
-    tell_note(
-        "browsers warn of this certificate, because it signs itself; give your own with "
-        "--certificate and --key");
-    return folder;
-  }
-  make_folders(folder);
-  fs::create_symlink(options.certificate, folder / "certificate.pem");
-  fs::create_symlink(options.key, folder / "key.pem");
-  return folder;
-}
-
-void serve_laboratory(LaboratoryOptions options) {
-  PublicAddress address = parse_public_address(options.address);
-  if (options.is_behind_proxy && options.address == address.host) address.port = 443;
-  if (options.tls_port != 0) address.tls_port = options.tls_port;
-  if (!options.is_behind_proxy) find_nginx();
-  std::ranges::copy(places_of_programs(), std::back_inserter(options.programs));
-  require_safe_place(options);
-  make_folders(options.state);
-  const auto lock = FileLock::try_lock(options.state, {.target = LockTarget::folder});
-  if (!lock) throw Error(Errc::refused, "a laboratory already runs on " + options.state.string());
-  prepare_state(options, address);
-
-  raise_file_limit();
-  Laboratory laboratory(options);
-  http::ServerOptions listen;
-  listen.port = options.port;
-  listen.threads = 128;
-  const http::Server server(listen,
-                            [&](http::Request& request) { return laboratory.handle(request); });
-  std::optional<TlsFront> front;
-  if (options.is_behind_proxy) {
-    std::cout << "Let your proxy pass " << url_of(address) << " on to " << server.url() << "\n";
-  } else {
-    front.emplace(prepare_certificate(options, address), address,
-                  InnerPorts{.server = server.port(), .is_for_people = true});
-  }
-  std::cout << "The laboratory's workbench is at " << url_of(address)
-            << "\nMake a link for each person: frag laboratory invite NAME --state "
-            << options.state.string() << std::endl;
-  while (!wait_for_stop(std::chrono::seconds(1))) {
-    if (front) front->require_running();
-  }
-}
-
-void invite_person(const fs::path& state, const std::string& name, bool renews) {
-  const std::vector<Token> known = read_tokens(state / kPeopleFile).value_or(std::vector<Token>());
-  if (!renews && std::ranges::count(known, name, &Token::name) > 0)
-    throw Error(Errc::refused, name + " has a link; --renew makes a new one, and ends the old one");
-  const auto address =
-      json_get<std::string>(read_json(state / kLaboratoryFile), "address", kLaboratoryFile);
-  const std::string token = renew_token(state / kPeopleFile, name, kMember);
-  tell_status("send this link to " + name + " as you would a password; it cannot be printed again");
-  std::cout << address << "#" << token << "\n";
-}
-
-void revoke_person(const fs::path& state, const std::string& name) {
-  const std::vector<Token> known = read_tokens(state / kPeopleFile).value_or(std::vector<Token>());
-  if (std::ranges::count(known, name, &Token::name) == 0)
-    throw Error(Errc::not_found, name + " has no link; frag laboratory list shows all links");
-  revoke_token(state / kPeopleFile, name);
-  std::cout << "The link of " << name
-            << " no longer works. Their projects stay, and a new link of that name opens them.\n";
+  project.update({{"project", folder.filename()},
+                  {"used", bytes_of_project(folder)},
+                  {"last_use", utc_text(last_use)},
+                  {"problem", problem}});
+  return project;
 }
 
 void list_laboratory(const fs::path& state, bool as_json) {
   Json all{{"people", Json::array()}, {"projects", Json::array()}};
-  trainer::TextTable people({"person", "link made"}), projects({"project", "name", "members"});
+  trainer::TextTable people({"person", "link made"});
+  trainer::TextTable projects({"project", "name", "members", "size", "quota", "last use"});
   for (const Token& token : read_tokens(state / kPeopleFile).value_or(std::vector<Token>())) {
     all["people"].push_back({{"name", token.name}, {"added", token.added}});
     people.add({token.name, token.added});
   }
-  std::error_code absent;
-  for (const fs::directory_entry& entry : fs::directory_iterator(state / "projects", absent)) {
-    if (!fs::exists(entry.path() / kProjectRecord)) continue;
-    Json& record = all["projects"].emplace_back(read_json(entry.path() / kProjectRecord));
-    record["project"] = entry.path().filename();
-    projects.add({record["project"].get<std::string>(), record["name"].get<std::string>(),
-                  join(record["members"].get<std::vector<std::string>>(), ", ")});
+  const std::vector<std::string> invited = people_of(state);
+  const auto usual = read_json(state / kLaboratoryFile).value("quota", std::uint64_t{0});
+  for (const fs::path& folder : project_folders(state)) {
+    const Json& project = all["projects"].emplace_back(describe_project(folder));
+    auto members = project["members"].get<std::vector<std::string>>();
+    for (std::string& name : members) {
+      if (std::ranges::count(invited, name) == 0) name += " (revoked)";
+    }
+    const std::uint64_t quota =
+        project["quota"] == 0 ? usual : project["quota"].get<std::uint64_t>();
+    projects.add({folder.filename(),
+                  project["problem"] == "" ? printable(project["name"].get<std::string>())
+                                           : "(broken record)",
+                  join(members, ", "), format_bytes(project["used"]),
+                  quota == 0 ? "" : format_bytes(quota),
+                  project["last_use"].get<std::string>().substr(0, 10)});
   }
-  std::cout << (as_json ? json_text(all, 2) + "\n" : people.text() + "\n" + projects.text());
+  std::cout << (as_json ? json_text(all, 2) + "\n"
+                        : people.text() + "\n" + projects.text(kAnyWidth));
+}
+
+std::string text_of_tasks(const Json& tasks) {
+  if (tasks.empty()) return "No task runs or waits.\n";
+  trainer::TextTable table({"project", "name", "by", "task", "asked", "state"});
+  for (const Json& task : tasks) {
+    const Json& left = task["seconds_left"];
+    const std::string runs = left.is_number() ? "runs, " + format_seconds(left) + " left" : "runs";
+    table.add({task["project"], printable(task["name"].get<std::string>()), task["by"],
+               task["kind"], task["asked"], task["waiting"] == true ? "waits" : runs});
+  }
+  return table.text(kAnyWidth);
+}
+
+std::string text_of_log(const std::vector<Json>& entries) {
+  std::string text;
+  for (const Json& entry : entries) {
+    std::vector<std::string> words;
+    for (const auto& [key, value] : entry.items()) {
+      const std::string shown = value.is_string() ? value.get<std::string>() : value.dump();
+      if (key == "time" || key == "by" || key == "action") {
+        words.push_back(shown);
+      } else if (key == "traces") {
+        words.push_back("images=" + std::to_string(value.value("marks", Json()).size()));
+      } else if (key != "link" && key != "ended" && (key != "id" || entry.contains("traces"))) {
+        words.emplace_back(key).append("=").append(shown);
+      }
+    }
+    text += one_line(join(words, "  "), kAnyWidth) + "\n";
+  }
+  return text;
+}
+
+// It takes the place of those who have no link.
+void hand_over(const fs::path& state, const fs::path& folder, const std::string& name,
+               ActionLog& log) {
+  const std::vector<std::string> people = people_of(state);
+  const auto is_gone = [&](const std::string& one) { return std::ranges::count(people, one) == 0; };
+  if (is_gone(name))
+    throw Error(Errc::not_found, printable(name) + " has no link; invite them first");
+  change_project_record(folder, [&](ProjectRecord& record) {
+    std::erase_if(record.members, is_gone);
+    record.members.insert(name);
+  });
+  log.note(kByOperator, "hand over", {{"project", folder.filename()}, {"person", name}});
+  const std::set<std::string> members = read_project_record(folder).members;
+  std::cout << "Its members are now: " << join({members.begin(), members.end()}, ", ") << "\n";
+}
+
+void set_quota(const fs::path& folder, std::uint64_t bytes, ActionLog& log) {
+  change_project_record(folder, [&](ProjectRecord& record) { record.quota = bytes; });
+  log.note(kByOperator, "set quota", {{"project", folder.filename()}, {"quota", bytes}});
+  std::cout << "It has used " << format_bytes(bytes_of_project(folder)) << ", and may now use "
+            << (bytes == 0 ? "the laboratory's --quota" : format_bytes(bytes)) << ".\n";
+}
+
+void delete_project(const fs::path& state, const fs::path& folder, bool is_forced) {
+  const Json project = describe_project(folder);
+  const std::string which = in_quotes(printable(project["name"].get<std::string>())) + " with " +
+                            format_bytes(project["used"]) + " of images, labels and models";
+  if (!is_forced) throw Error(Errc::refused, "this deletes " + which + " for good; add --force");
+  const Json answer = ask_server(state, "delete", {{"project", folder.filename()}});
+  std::cout << "Deleted " << which << ". Backups keep it.\n";
+  for (const Json& grid : answer.at("left_on"))
+    tell_warning("the grid at " + grid.get<std::string>() + " may keep images and weights of it");
+}
+
+// Adds what it has not reached to `gaps`.
+std::string text_of_withdrawal(const std::string& id, const Json& project,
+                               std::vector<std::string>& gaps) {
+  std::string text;
+  const auto list = [&](const char* key, const char* title) {
+    for (const Json& name : project.value(key, Json::array()))
+      text += std::string("  ") + title + printable(name.get<std::string>()) + "\n";
+  };
+  list("files", "");
+  list("uploads", "dropped: ");
+  list("removed", "removed before: ");
+  list("similar", "similar, but not withdrawn: ");
+  if (const std::string problem = project.value("problem", ""); !problem.empty())
+    gaps.push_back("the project " + id + " could not be searched in full: " + problem);
+  const Json deleted = project.value("deleted", Json::object());
+  const auto count = [&](const char* key) { return deleted.value(key, std::uint64_t{0}); };
+  if (count("files") + count("models") + count("results") > 0) {
+    text += "  deleted, with copies and masks: " + count_of(count("files"), "file") + ", " +
+            count_of(count("models"), "model") + ", " + count_of(count("results"), "result") + "\n";
+  }
+  if (count("originals") > 0)
+    text += "  kept: " + count_of(count("originals"), "original") + " in offered folders\n";
+  if (count("imported") > 0)
+    text +=
+        "  kept: " + count_of(count("imported"), "imported model") + ", whose images are unknown\n";
+  if (count("unread") > 0) {
+    gaps.push_back("the project " + id + " could not read " + count_of(count("unread"), "file") +
+                   " of offered folders, so copies under other names may remain");
+  }
+  for (const Json& grid : deleted.value("left_on", Json::array()))
+    gaps.push_back("the grid at " + grid.get<std::string>() + " may keep images and weights");
+  if (text.empty()) return "";
+  return id + " " + in_quotes(printable(project.value("name", ""))) + "\n" + text;
+}
+
+void withdraw_patient(const fs::path& state, const Json& asked) {
+  if (trimmed(asked.at("name").get<std::string>()).empty())
+    throw Error(Errc::usage, "name the patient as the files or the tables do");
+  const Json answer = ask_server(state, "withdraw", asked);
+  std::string text;
+  std::vector<std::string> gaps;
+  for (const auto& [id, project] : answer.at("projects").items())
+    text += text_of_withdrawal(id, project, gaps);
+  const bool is_done = !answer.at("withdrawal").is_null();
+  if (is_done) {
+    text += "Not reached: exported files, members' own tables, and unfinished uploads.\n";
+    for (const Json& backup : answer.at("backups")) {
+      text += "The backup " + printable(backup.value("folder", "")) + " of " +
+              backup.value("time", "") + " may keep the files; a restore withdraws them again.\n";
+    }
+  } else {
+    text += "Nothing was deleted. These files would leave with the models since their arrival.\n";
+  }
+  std::cout << (asked.at("json") == true ? json_text(answer, 2) + "\n" : text);
+  if (!gaps.empty()) throw Error(Errc::partial, join(gaps, "; "));
+  const auto has_any = [](const Json& project) {
+    return !project.at("files").empty() || !project.at("uploads").empty() ||
+           !project.at("removed").empty();
+  };
+  if (std::ranges::none_of(answer.at("projects"), has_any))
+    throw Error(Errc::not_found, "no project has a file or a specimen of that name");
+}
+
+void print_check(const fs::path& state, bool as_json) {
+  const Json found = check_state(state);
+  const Json& problems = found["problems"];
+  if (as_json) std::cout << json_text(found, 2) << "\n";
+  for (const char* key : {"problems", "notes"}) {
+    for (const Json& line : as_json ? Json::array() : found[key])
+      std::cout << printable(line.get<std::string>()) << "\n";
+  }
+  if (!problems.empty()) {
+    throw Error(Errc::bad_input, state.string() + " has " + count_of(problems.size(), "problem") +
+                                     "; take those files from a backup");
+  }
+  if (as_json) return;
+  std::cout << "The records, labels and models of " << count_of(found["projects"], "project")
+            << " can be read"
+            << (found["digests"] == true ? ", and every file equals that of the backup.\n"
+                                         : ". Only an unused backup has digests of all files.\n");
+}
+
+void run_for_operator(const fs::path& state, const Json& asked) {
+  const std::string what = asked.at("do"), name = asked.at("name");
+  const bool as_json = asked.at("json");
+  const auto print = [&](const Json& json, const std::string& text) {
+    std::cout << (as_json ? json_text(json, 2) + "\n" : text);
+  };
+  const auto project = [&] { return folder_of_project(state, asked.at("project")); };
+  if (what == "list") return list_laboratory(state, as_json);
+  if (what == "check") return print_check(state, as_json);
+  if (what == "withdraw") return withdraw_patient(state, asked);
+  if (what == "delete") return delete_project(state, project(), asked.at("force"));
+  if (what == "tasks") {
+    const Json tasks = ask_server(state, what, Json::object());
+    return print(tasks, text_of_tasks(tasks));
+  }
+  if (what == "stop") {
+    ask_server(state, what, {{"project", project().filename()}});
+    return print({}, "Its task stops, and its page says that you have stopped it.\n");
+  }
+
+  const fs::path records = records_of(state);
+  if (const Json stored = read_json(state / kLaboratoryFile);
+      what != "log" && stored.value("state", state.string()) != state) {
+    throw Error(Errc::refused, state.string() +
+                                   " is a backup, or has moved; start the laboratory "
+                                   "on it before you change it");
+  }
+  ActionLog log(fs::exists(records / kLogFile) || what != "log" ? records : state);
+  if (what == "log") return print(log.entries(), text_of_log(log.entries()));
+  if (what == "revoke") return revoke_person(state, log, name);
+  if (what == "hand-over") return hand_over(state, project(), name, log);
+  if (what == "quota") return set_quota(project(), asked.at("quota"), log);
+  if (what == "invite")
+    return invite_person(state, log,
+                         {name, asked.at("renew"), asked.at("returning"), asked.at("newcomer")});
+  const fs::path target = full_folder(asked.at("target").get<fs::path>());
+  const Json made = back_up(state, target, log);
+  print(made, "Copied " + count_of(made["projects"], "project") + " with " +
+                  format_bytes(made["bytes"]) + " to " + target.string() +
+                  ". Keep it secret: it has images and keys.\n");
 }
 
 }  // namespace
@@ -167,12 +311,13 @@ void run_laboratory(const Json& asked) {
   const auto state = asked.at("state").get<fs::path>();
   if (!fs::exists(state / kLaboratoryFile)) {
     throw Error(Errc::not_found, state.string() +
-                                     " is no laboratory yet; first start frag laboratory --state " +
+                                     " is no laboratory yet, or an unfinished backup; first start "
+                                     "frag laboratory --state " +
                                      state.string() + " --address HOST:PORT");
   }
-  if (asked.at("do") == "list") return list_laboratory(state, asked.at("json"));
-  asked.at("do") == "invite" ? invite_person(state, asked.at("name"), asked.at("renew"))
-                             : revoke_person(state, asked.at("name"));
+  const fs::path full = full_folder(state);
+  become_owner_of(full, asked.at("target").get<fs::path>());
+  run_for_operator(full, asked);
 }
 
 }  // namespace frag::workbench

@@ -7,7 +7,8 @@
 
 namespace frag::workbench {
 
-// `asked` has "do", which is "serve", "invite", "revoke" or "list", and the keys of that command.
+// `asked` has "do", which is "serve" or the subcommand, and the keys that tools/laboratory.cc
+// writes.
 void run_laboratory(const Json& asked);
 
 }  // namespace frag::workbench

@@ -2,8 +2,6 @@
 #include "server/workbench/laboratory/hosted_project.h"
 
 #include <algorithm>
-#include <cstring>
-#include <thread>
 #include <utility>
 
 #include "libfrag/base/digest.h"
@@ -14,29 +12,17 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/fetch/copies/known_copies.h"
 #include "libfrag/http/server/relay.h"
 #include "server/workbench/laboratory/project_process.h"
+#include "server/workbench/offered_folders.h"
 #include "server/workbench/query.h"
-#include "server/workbench/withdrawal.h"
+#include "server/workbench/withdrawn_files.h"
 
 namespace frag::workbench {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr const char* kRemovedPrefix = ".removed-";
-
-// Links count as nothing, so offered folders are free.
-std::uint64_t bytes_below(const fs::path& folder) {
-  std::uint64_t bytes = 0;
-  std::error_code gone;  // commands remove files meanwhile
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder, gone)) {
-    if (entry.is_symlink(gone)) continue;
-    const std::uint64_t own = entry.is_directory(gone) ? bytes_below(entry) : entry.file_size(gone);
-    bytes += gone ? 0 : own;
-  }
-  return bytes;
-}
 
 // 0 until the line is complete.
 int port_of_project(const std::string& output) {
@@ -47,19 +33,18 @@ int port_of_project(const std::string& output) {
   return static_cast<int>(parse_integer(output.substr(first, end - first)).value_or(0));
 }
 
-}  // namespace
-
-Json to_json(const ProjectRecord& record) {
-  return {{"name", record.name},
-          {"members", record.members},
-          {"folders", record.folders},
-          {"grid", record.grid},
-          {"grid_agreed_by", record.grid_agreed_by},
-          {"quota", record.quota}};
+// The project's own record of withdrawals knows it by its path, so a moved one repeats them all.
+std::set<std::string> carried_out_by(const fs::path& project) {
+  const fs::path file = project / kCarriedOut;
+  const Json record = fs::exists(file) ? parse_if_json(read_file(file)) : Json();
+  if (!record.is_object() || record.value("folder", Json()) != project.string()) return {};
+  return json_get<std::set<std::string>>(record, "withdrawals", file);
 }
 
-HostedProject::HostedProject(fs::path folder, const LaboratoryOptions& options, std::string grid)
-    : folder_(std::move(folder)), options_(options), grid_(std::move(grid)) {
+}  // namespace
+
+HostedProject::HostedProject(fs::path folder, const Premises& premises)
+    : folder_(std::move(folder)), premises_(premises) {
   const fs::path task = work() / "task.json";
   if (!fs::exists(task)) return;
   if (const Json state = parse_if_json(read_file(task));
@@ -71,54 +56,33 @@ fs::path HostedProject::work() const {
   return folder_ / kProjectFiles / "work";
 }
 
-// From the file each time, so that the operator can edit it.
-ProjectRecord HostedProject::read_record() const {
-  const fs::path file = folder_ / kProjectRecord;
-  if (!fs::exists(file)) return {};
-  const Json json = read_json(file);
-  ProjectRecord record{json_get<std::string>(json, "name", file),
-                       json_get<std::set<std::string>>(json, "members", file)};
-  for (const auto& folder : json_get_or(json, "folders", std::vector<std::string>(), file))
-    record.folders.emplace(folder);
-  record.grid = json_get_or(json, "grid", record.grid, file);
-  record.grid_agreed_by = json_get_or(json, "grid_agreed_by", record.grid_agreed_by, file);
-  record.quota = json_get_or(json, "quota", record.quota, file);
-  return record;
-}
-
 ProjectRecord HostedProject::record() const {
-  const std::lock_guard lock(record_mutex_);
-  return read_record();
+  return is_removed_ ? ProjectRecord() : read_project_record(folder_);
 }
 
 void HostedProject::change(const std::function<void(ProjectRecord&)>& edit) {
-  std::unique_lock lock(record_mutex_);
-  const ProjectRecord before = read_record();
-  ProjectRecord after = before;
-  edit(after);
-  write_json(folder_ / kProjectRecord, to_json(after));
-  lock.unlock();
-  if (after.folders == before.folders && after.grid == before.grid) return;
-  const std::lock_guard process(process_mutex_);
-  process_.reset();
+  const ProjectRecord before = change_project_record(folder_, edit), after = record();
+  if (after.folders != before.folders || after.grid != before.grid) end_process();
 }
 
 // A consent holds for one grid, not for another that the operator offers later.
 bool HostedProject::uses_grid() const {
-  return !grid_.empty() && record().grid == grid_;
+  return !premises_.grid.address().empty() && record().grid == premises_.grid.address();
 }
 
 std::uint64_t HostedProject::quota() const {
   const std::uint64_t own = record().quota;
-  return own > 0 ? own : options_.quota;
+  return own > 0 ? own : premises_.options.quota;
 }
 
+// Only requests and tasks change its files, and the laboratory keeps asking for a task.
 std::uint64_t HostedProject::used() {
   constexpr std::chrono::seconds kFresh{10};
-  const std::lock_guard lock(record_mutex_);
-  if (!measured_ || Clock::now() > *measured_ + kFresh) {
-    used_ = bytes_below(folder_ / kProjectFiles);
+  const std::lock_guard lock(size_mutex_);
+  if (!measured_ ||
+      (Clock::now() > *measured_ + kFresh && last_request_.load() + kFresh > *measured_)) {
     measured_ = Clock::now();
+    used_ = bytes_of_project(folder_);
   }
   return used_;
 }
@@ -126,35 +90,47 @@ std::uint64_t HostedProject::used() {
 void HostedProject::admit(std::uint64_t bytes) {
   const std::uint64_t most = quota();
   if (used() + bytes > most) {  // that counts what was sent twice, and what was deleted since
-    const std::lock_guard lock(record_mutex_);
+    const std::lock_guard lock(size_mutex_);
     measured_.reset();
   }
   used();
-  const std::lock_guard lock(record_mutex_);
+  const std::lock_guard lock(size_mutex_);
   if (used_ + bytes <= most) return void(used_ += bytes);
   throw http::HttpError(
       507, "this project has used " + format_bytes(used_) + " of its " + format_bytes(most) +
                "; delete models, results or images, or ask the operator for more");
 }
 
+bool HostedProject::is_offered(const fs::path& folder) const {
+  std::error_code gone;
+  return std::ranges::any_of(premises_.options.offers,
+                             [real = fs::canonical(folder, gone)](const fs::path& offer) {
+                               return is_within(real, offer);
+                             });
+}
+
 void HostedProject::start() {
+  const LaboratoryOptions& options = premises_.options;
   const ProjectRecord stored = record();
   token_ = random_hex(16);
   ProjectStart start{.files = folder_ / kProjectFiles,
-                     .encoders = options_.encoders(),
+                     .encoders = options.encoders(),
                      .token = token_,
-                     .terms = {options_.device, true, options_.encoder},
+                     .label = premises_.grid.label_of(id()),
+                     .terms = {.device = options.device,
+                               .is_shared = true,
+                               .encoder = options.encoder,
+                               .folders = {stored.folders.begin(), stored.folders.end()},
+                               .secret = secret_of(options.state, "names"),
+                               .task_minutes = options.task_minutes,
+                               .task_memory = options.task_memory},
                      .readable = {},
-                     .programs = options_.programs};
-  if (uses_grid()) start.readable.push_back(start.terms.invitation = options_.invitation());
-  if (const fs::path encoder = options_.encoder; encoder.is_absolute())
+                     .programs = options.programs};
+  if (uses_grid()) start.readable.push_back(start.terms.invitation = options.invitation());
+  if (const fs::path encoder = options.encoder; encoder.is_absolute())
     start.readable.push_back(encoder);
   for (const fs::path& folder : stored.folders) {
-    std::error_code gone;
-    const auto has_it = [real = fs::canonical(folder, gone)](const fs::path& offer) {
-      return is_within(real, offer);
-    };
-    if (std::ranges::any_of(options_.offers, has_it)) start.readable.push_back(folder);
+    if (is_offered(folder)) start.readable.push_back(folder);
   }
   write_json(folder_ / "start.json", to_json(start));
 
@@ -165,14 +141,20 @@ void HostedProject::start() {
       [&] { return std::make_unique<ChildProcess>(command, folder_, folder_ / "workbench.log"); });
   while ((port_ = port_of_project(child->output())) == 0) {
     if (child->status() || wait_for_stop(std::chrono::milliseconds(10))) {
-      tell_status("the project " + id() + " does not start: " + one_line(child->output(), 400));
+      if (!stop_requested())
+        tell_status("the project " + id() + " does not start: " + one_line(child->output(), 400));
       process_.reset();
       throw http::try_later("this project does not start; the operator's log says why", 5);
     }
   }
 }
 
-http::Response HostedProject::relay(const http::Request& request, const std::string& person) {
+void HostedProject::end_process() {
+  const std::lock_guard lock(process_mutex_);
+  process_.reset();
+}
+
+http::Response HostedProject::pass_on(const http::Request& request, const std::string& person) {
   std::unique_lock lock(process_mutex_);
   if (is_removed_) throw http::HttpError(404, "this project was deleted");
   if (!process_ || (*process_)->status()) start();
@@ -185,7 +167,19 @@ http::Response HostedProject::relay(const http::Request& request, const std::str
   if (asks_for_task) ++tasks_asked_;
   http::Response response = http::relay(request, port, headers);
   if (asks_for_task) ++tasks_asked_;
+  last_request_ = Clock::now();
   return response;
+}
+
+void HostedProject::refresh() {
+  look_at_folders();
+  catch_up();
+}
+
+http::Response HostedProject::relay(const http::Request& request, const std::string& person) {
+  refresh();
+  note_use();
+  return pass_on(request, person);
 }
 
 Json HostedProject::ask(const std::string& path, const Json& body) {
@@ -199,44 +193,172 @@ Json HostedProject::ask(const std::string& path, const Json& body) {
     rest.remove_prefix(count);
     return count;
   };
-  const http::Response response = relay(request, "");
+  const http::Response response = pass_on(request, "");
   Json answer = parse_json(http::body_of(response), "the project's answer");
   if (response.status != 200) throw http::HttpError(response.status, answer.value("detail", ""));
   return answer;
 }
 
-Json HostedProject::open_task() {
+// The kernel lets the process read only the folders that were there when it began.
+void HostedProject::look_at_folders() {
+  if (Clock::now() < next_look_.load() || record().folders.empty()) return;
+  const std::lock_guard lock(tidying_mutex_);
+  if (Clock::now() < next_look_.load()) return;
+  Json away = ask("/inner/away");
+  if (std::ranges::any_of(away.get<std::vector<fs::path>>(), [&](const fs::path& folder) {
+        return is_offered(folder) && !is_away(folder);
+      })) {
+    end_process();
+    away = ask("/inner/away");
+    looked_at_ = 0;
+  }
+  if (std::exchange(away_, away) != away) looked_at_ = 0;  // it may have more files to compare
+  next_look_ = Clock::now() + std::chrono::seconds(2);
+}
+
+void HostedProject::note_use() {
+  if (Clock::now() < next_note_.load()) return;
+  next_note_ = Clock::now() + std::chrono::minutes(1);
+  try {
+    FileWriter(folder_ / kLastUse).flush();
+  } catch (const Error&) {  // on a full disk, members must still be able to delete
+  }
+}
+
+Json HostedProject::task() {
   const std::uint64_t asked = tasks_asked_;
   if (asked == tasks_ended_) return nullptr;
-  if (Json task = ask("/inner/task"); task.is_object() && task["state"] == "running") return task;
-  tasks_ended_ = asked;
-  return nullptr;
+  Json task = ask("/inner/task");
+  if (!task.is_object() || task["state"] != "running") tasks_ended_ = asked;
+  return task;
+}
+
+bool HostedProject::give_turn(const Json& task) {
+  const std::unique_lock lock(tidying_mutex_, std::try_to_lock);
+  if (!lock || is_behind()) return false;
+  ask("/inner/turn", {{"asked", task.at("asked")}});
+  return true;
+}
+
+void HostedProject::catch_up() {
+  if (!is_behind()) return;
+  const std::lock_guard lock(tidying_mutex_);
+  if (!is_behind() || is_removed_) return;
+  std::vector<Json> due = premises_.log.withdrawals();
+  const std::size_t all = due.size();
+  const std::set<std::string> done = carried_out_by(folder_);
+  std::erase_if(due, [&](const Json& one) {
+    return one.value("project", id()) != id() || done.contains(one["id"].get<std::string>());
+  });
+  if (!due.empty()) carry_out(due);
+  looked_at_ = all;
+}
+
+// One with files that cannot be read stays due, and is repeated when their folder is back.
+void HostedProject::carry_out(const std::vector<Json>& withdrawals) {
+  std::set<std::string> done = carried_out_by(folder_);
+  for (const Json& withdrawal : withdrawals) {
+    const std::string key = withdrawal["id"];
+    Json outcome = ask("/inner/withdrawal", json_get<Json>(withdrawal, "traces", kLogFile));
+    const Json copies = outcome.value("copies", Json());  // null: it had no such file
+    outcome.erase("copies");
+    outcome["left_on"] =
+        copies.is_null() ? std::vector<std::string>() : clear_grid_if_possible(copies);
+    if (!copies.is_null()) {
+      Json told{{"project", id()}, {"withdrawal", key}};
+      told.update(outcome);
+      premises_.log.note(kByServer, "carry out", told);
+      tell_status("the project " + id() + " has carried out the withdrawal of " +
+                  withdrawal["time"].get<std::string>());
+    }
+    if (outcome["unread"] == 0) done.insert(key);
+    outcomes_[key] = std::move(outcome);
+  }
+  write_json(folder_ / kCarriedOut, {{"folder", folder_}, {"withdrawals", done}});
+}
+
+Json HostedProject::outcome_of(const std::string& withdrawal) {
+  catch_up();
+  const std::lock_guard lock(tidying_mutex_);
+  if (!outcomes_.contains(withdrawal)) throw http::HttpError(404, "this project was deleted");
+  return outcomes_.at(withdrawal);
+}
+
+// Deleting here does not wait for a grid. Its jobs are removed once it answers again.
+std::vector<std::string> HostedProject::clear_grid_if_possible(const Json& copies) {
+  if (copies.empty() && problem_of_record(folder_).empty() && !uses_grid()) return {};
+  std::vector<std::string> left{premises_.grid.address()};
+  try {
+    left = premises_.grid.clear(id(), copies);
+  } catch (const Error& error) {
+    tell_warning(error.what());
+  }
+  for (const std::string& address : left)
+    tell_warning("the grid at " + address + " may keep images and weights of the project " + id());
+  return left;
+}
+
+void HostedProject::clear_known_copies() {
+  const fs::path dataset = dataset_of_training(work());
+  premises_.grid.clear(id(), copies_on_grids(work()));
+  for (const KnownCopy& copy : known_copies(dataset)) {
+    if (!copy.address.empty() && copy.address == premises_.grid.address())
+      forget_copy(dataset, copy);
+  }
+}
+
+void HostedProject::tidy_grid(bool has_jobs) {
+  const std::lock_guard lock(tidying_mutex_);
+  const auto is_there = [&](const Json& copy) {
+    return copy.at("address") == premises_.grid.address();
+  };
+  if (is_removed_ || (!has_jobs && std::ranges::none_of(copies_on_grids(work()), is_there))) return;
+  if (tasks_asked_ != tasks_ended_ && uses_grid()) {
+    const Json last = ask("/inner/task");
+    // One that waits has a job only if it was interrupted.
+    if (last.is_object() && last["state"] == "running" && last["kind"] == "train" &&
+        (last["waiting"] == false || last["resumed"] == true))
+      return;
+  }
+  clear_known_copies();
 }
 
 void HostedProject::end_if_idle() {
   const std::unique_lock lock(process_mutex_, std::try_to_lock);
-  if (lock && Clock::now() > last_request_ + std::chrono::minutes(30)) process_.reset();
+  if (lock && Clock::now() > last_request_.load() + std::chrono::minutes(30)) process_.reset();
 }
 
 void HostedProject::leave_grid() {
+  const std::lock_guard tidying(tidying_mutex_);
   const std::lock_guard lock(process_mutex_);
   process_.reset();  // or a training could send another copy
-  delete_copies_on_grid(work());
-  const std::lock_guard of_record(record_mutex_);
-  ProjectRecord stored = read_record();
-  stored.grid.clear();
-  stored.grid_agreed_by.clear();
-  write_json(folder_ / kProjectRecord, to_json(stored));
+  try {
+    clear_known_copies();
+  } catch (const Error& error) {
+    throw http::HttpError(502,
+                          "the grid may have a copy of the images, which cannot be deleted now, "
+                          "so nothing was changed; try again later, or tell the operator. It "
+                          "says: " +
+                              std::string(error.what()));
+  }
+  change_project_record(folder_, [](ProjectRecord& record) {
+    record.grid.clear();
+    record.grid_agreed_by.clear();
+  });
 }
 
-void HostedProject::remove() {
-  leave_grid();
+std::vector<std::string> HostedProject::remove() {
+  const std::lock_guard tidying(tidying_mutex_);
   const std::lock_guard lock(process_mutex_);
+  if (is_removed_) return {};
   process_.reset();
-  rename_durable(folder_, folder_.parent_path() / (kRemovedPrefix + id()));
+  std::vector<std::string> left = clear_grid_if_possible(copies_on_grids(work()));
+  const fs::path removed = folder_.parent_path() / (kRemovedPrefix + id());
+  rename_durable(folder_, removed);
   is_removed_ = true;
   tasks_ended_ = tasks_asked_.load();
-  finish_removals(folder_.parent_path());
+  remove_tree(removed);
+  return left;
 }
 
 void finish_removals(const fs::path& projects) {

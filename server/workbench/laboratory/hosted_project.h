@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A project of a laboratory: its record, its quota, and the process that serves it, which starts
-// with the first request. Thread-safe.
+// A project of a laboratory, and the process that serves it, which starts with the first request.
+// No request of a member and no task reaches it before it has carried out the withdrawals of the
+// log. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -9,36 +10,35 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <string>
 
 #include "libfrag/http/message.h"
+#include "server/workbench/laboratory/action_log.h"
+#include "server/workbench/laboratory/grid_jobs.h"
 #include "server/workbench/laboratory/options.h"
+#include "server/workbench/laboratory/project_record.h"
 #include "server/workbench/lasting_child.h"
 
 namespace frag::workbench {
 
-inline constexpr const char* kProjectRecord = "project.json";
-
-struct ProjectRecord {
-  std::string name;
-  std::set<std::string> members{};
-  std::set<std::filesystem::path> folders{};  // offered ones that its images link to
-  // The address of the grid that a member has agreed to, and that member; empty: it is off.
-  std::string grid{}, grid_agreed_by{};
-  std::uint64_t quota = 0;  // only the operator writes it; 0: that of the laboratory
+// What all projects of a laboratory share.
+struct Premises {
+  const LaboratoryOptions& options;
+  ActionLog& log;
+  const GridJobs grid;
 };
-
-Json to_json(const ProjectRecord& record);
 
 class HostedProject {
  public:
-  // `folder` has its record. `options` must outlive it. `grid` is the address of the offered grid.
-  HostedProject(std::filesystem::path folder, const LaboratoryOptions& options, std::string grid);
+  // `folder` has its record. `premises` must outlive it.
+  HostedProject(std::filesystem::path folder, const Premises& premises);
 
   std::string id() const { return folder_.filename(); }
+  const std::filesystem::path& folder() const { return folder_; }
+  // From the file each time, so that the operator can change it.
   ProjectRecord record() const;
   // Stores the changed record. The process starts again if it may now read other places.
   void change(const std::function<void(ProjectRecord&)>& edit);
@@ -49,43 +49,70 @@ class HostedProject {
   // Counts these bytes as used. HttpError 507 if they exceed the quota.
   void admit(std::uint64_t bytes);
 
-  // For that person. HttpError 503 if the process does not start, and 404 once it is removed.
+  // Lets it see the folders that are back, and catches up. Errors as ask().
+  void refresh();
+  // For that person, after refresh(). HttpError 503 if the process does not start, and 404 once it
+  // is removed.
   http::Response relay(const http::Request& request, const std::string& person);
-  // The same for the laboratory itself; null asks with GET. HttpError unless it succeeds.
+  // For the laboratory itself; null asks with GET. HttpError unless it succeeds.
   Json ask(const std::string& path, const Json& body = nullptr);
 
-  // The task that runs or waits, as Tasks::describe(); null if there is none.
-  Json open_task();
+  // As Tasks::describe(). Null if it is known that none runs or waits.
+  Json task();
+  // Lets that task begin, unless the project is being tidied. Returns whether it has.
+  bool give_turn(const Json& task);
+
+  // Whether the log has withdrawals that it has not looked at.
+  bool is_behind() const { return looked_at_ != premises_.log.withdrawal_count(); }
+  // Carries them out, and stops its task if it has such files. Errors as ask().
+  void catch_up();
+  // After that, for the id of a withdrawal that this server has made: the answer of
+  // withdraw_files(), with the `unread` files, and the grids that it is `left_on`.
+  Json outcome_of(const std::string& withdrawal);
+
+  // Deletes what it has on the grid, unless it may be training there. Errors as GridJobs::clear().
+  void tidy_grid(bool has_jobs);
   // Frees the memory of a project that has not been used for a while.
   void end_if_idle();
-  // Deletes its copies on the grid. Errors as delete_copies_on_grid().
+  // Deletes what it has on the grid, and its consent. HttpError 502 if the grid does not answer.
   void leave_grid();
-  // The same, and all its files.
-  void remove();
+  // Deletes it. Returns the addresses of grids that keep something of it.
+  std::vector<std::string> remove();
 
  private:
   using Clock = std::chrono::steady_clock;
 
   std::filesystem::path work() const;
-  ProjectRecord read_record() const;
+  bool is_offered(const std::filesystem::path& folder) const;
   void start();
+  void end_process();
+  http::Response pass_on(const http::Request& request, const std::string& person);
+  void look_at_folders();
+  void note_use();
+  void carry_out(const std::vector<Json>& withdrawals);
+  void clear_known_copies();
+  std::vector<std::string> clear_grid_if_possible(const Json& copies);
 
   const std::filesystem::path folder_;
-  const LaboratoryOptions& options_;
-  const std::string grid_;
+  const Premises& premises_;
   // While they differ, it may have a task.
   std::atomic<std::uint64_t> tasks_asked_ = 0, tasks_ended_ = 0;
+  std::atomic<std::size_t> looked_at_ = 0;  // the first withdrawals of the log
+  std::atomic<Clock::time_point> last_request_{}, next_look_{}, next_note_{};
 
-  mutable std::mutex record_mutex_;  // guards the file of the record, and the two below
+  std::mutex size_mutex_;  // guards the two below
   std::uint64_t used_ = 0;
   std::optional<Clock::time_point> measured_;
+
+  std::mutex tidying_mutex_;  // guards the two below; taken before process_mutex_
+  std::map<std::string, Json> outcomes_;
+  Json away_ = Json::array();
 
   std::mutex process_mutex_;  // guards all below
   std::optional<LastingChild> process_;
   std::string token_;
   int port_ = 0;
-  Clock::time_point last_request_;
-  bool is_removed_ = false;
+  std::atomic<bool> is_removed_ = false;
 };
 
 // Finishes the removal of projects in that folder that a crash has interrupted.

@@ -2,15 +2,21 @@
 #include "server/workbench/laboratory/laboratory.h"
 
 #include <algorithm>
+#include <cstring>
 #include <utility>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/http/invitation.h"
+#include "libfrag/http/server/relay.h"
+#include "server/workbench/laboratory/operator_routes.h"
+#include "server/workbench/laboratory/people.h"
 #include "server/workbench/page_files.h"
 #include "server/workbench/project.h"
 #include "server/workbench/query.h"
+#include "server/workbench/tasks.h"
+#include "server/workbench/traces.h"
 
 namespace frag::workbench {
 namespace {
@@ -52,26 +58,18 @@ std::string name_of_project(const Json& asked) {
   throw HttpError(400, "give the project a name of 1 to 100 letters, on one line");
 }
 
-// Labels need next to no room, so they are stored beyond the quota too.
-void charge_quota(HostedProject& project, const Request& request) {
-  constexpr std::array kGrowing{"/v1/task", "/v1/sorting", "/v1/preview"};
-  if (request.method == "PUT") {
-    const auto length = parse_integer(request.header("content-length").value_or("0"));
-    project.admit(static_cast<std::uint64_t>(std::max<std::int64_t>(0, length.value_or(0))));
-  } else if (request.method == "POST" && std::ranges::count(kGrowing, request.path) > 0) {
-    project.admit(0);
-  }
-}
-
 }  // namespace
 
-Laboratory::Laboratory(const LaboratoryOptions& options)
+Laboratory::Laboratory(const LaboratoryOptions& options, ActionLog& log)
     : options_(options),
-      grid_(options.grid.empty() ? "" : http::read_invitation(options.invitation()).address),
+      premises_{options, log, GridJobs(options)},
+      operator_token_(random_hex(24)),
       own_page_(page_with_leaflet("laboratory.html")),
       page_of_projects_(page_with_leaflet("index.html")),
-      authorizer_("", options.state / kPeopleFile, read_file(options.state / "key")),
-      projects_(options, grid_) {
+      authorizer_("", options.state / kPeopleFile, read_file(options.state / "key")) {
+  router_.add("GET", "/healthz", [this](Request&) { return vitals_.health(); });
+  router_.add("GET", "/metrics", [this](Request&) { return vitals_.metrics(); });
+  add_operator_routes(router_, operator_token_, premises_, projects_, queue_);
   router_.add("POST", "/v1/session", [this](Request& request) { return open_session(request); });
   router_.add("DELETE", "/v1/session", [](Request&) { return with_cookie("; Max-Age=0"); });
   router_.add("GET", "/v1/laboratory",
@@ -86,8 +84,9 @@ Laboratory::Laboratory(const LaboratoryOptions& options)
     return page_of_projects_.answer(request);
   });
   router_.add("DELETE", "/projects/{id}/", [this](Request& request) {
-    projects_.remove(projects_.find(request.captures["id"], person_of(request)));
-    return Response::json(Json::object());
+    const std::string person = person_of(request);
+    const Projects::Shared project = projects_.find(request.captures["id"], person);
+    return Response::json({{"left_on", projects_.remove(project, person)}});
   });
   for (const char* method : {"GET", "POST", "PUT", "DELETE"}) {
     router_.add(method, "/projects/{id}/{rest...}",
@@ -118,16 +117,6 @@ std::string Laboratory::reader_of(const Request& request) {
   return name_of_member(authorizer_.behind(with_session));
 }
 
-std::vector<std::string> Laboratory::people() const {
-  std::vector<std::string> names;
-  for (const Token& token :
-       read_tokens(options_.state / kPeopleFile).value_or(std::vector<Token>())) {
-    if ((token.roles & kMember) != 0) names.push_back(token.name);
-  }
-  std::ranges::sort(names);
-  return names;
-}
-
 // A page cannot send a token with an image. The cookie only reads files, and ends with the link.
 Response Laboratory::open_session(const Request& request) {
   person_of(request);
@@ -141,7 +130,7 @@ Json Laboratory::overview(const std::string& person) {
     list.push_back(
         {{"project", project->id()}, {"name", record.name}, {"members", record.members}});
   }
-  return {{"person", person}, {"projects", std::move(list)}, {"queue", projects_.queue(person)}};
+  return {{"person", person}, {"projects", std::move(list)}, {"queue", queue_.describe(person)}};
 }
 
 // Every request for a project passes here.
@@ -161,10 +150,68 @@ Response Laboratory::answer_in_project(Request& request) {
 
   if (path == "/v1/sharing" && request.method == "POST") change_sharing(visit);
   if (path == "/v1/sharing") return Response::json(sharing(visit));
-  if (path == "/v1/queue") return Response::json(projects_.queue(person));
+  if (path == "/v1/queue") return Response::json(queue_.describe(person));
   if (path == "/v1/offers") return Response::json(reads ? offered_folders() : add_offered(visit));
-  charge_quota(*visit.project, request);
-  return visit.project->relay(request, person);
+  if (path == "/v1/withdrawal" && request.method == "POST") return Response::json(withdraw(visit));
+  charge_room(visit);
+  return pass_to_project(visit);
+}
+
+// Labels need next to no room, so they are stored beyond the quota too.
+void Laboratory::charge_room(const Visit& visit) {
+  constexpr std::array kGrowing{"/v1/task", "/v1/sorting", "/v1/preview"};
+  const Request& request = visit.request;
+  const bool uploads = request.method == "PUT";
+  if (!uploads && (request.method != "POST" || std::ranges::count(kGrowing, request.path) == 0))
+    return;
+  const auto length = parse_integer(request.header("content-length").value_or("0")).value_or(0);
+  const auto bytes = static_cast<std::uint64_t>(uploads ? std::max<std::int64_t>(0, length) : 0);
+  if (const std::string lack = projects_.lack_of_room(bytes); !lack.empty())
+    throw HttpError(507, lack + "; delete models, results or images, or tell the operator");
+  visit.project->admit(bytes);
+}
+
+Response Laboratory::pass_to_project(const Visit& visit) {
+  const Request& request = visit.request;
+  const auto posts = [&](const char* path) {
+    return request.method == "POST" && request.path == path;
+  };
+  if ((posts("/v1/sorting") || posts("/v1/preview")) && !encoders_.is_settled(kForImages, false)) {
+    return Response::json({{"state", "starting"},
+                           {"output", "the server downloads the foundation model\n"},
+                           {"progress", nullptr},
+                           {"command", Json::array()}});
+  }
+  Response response = visit.project->relay(request, visit.person);
+  const bool is_logged = request.method == "DELETE" || posts("/v1/task") ||
+                         posts("/v1/task/stop") || posts("/v1/removal");
+  if (!is_logged || response.status != 200) return response;
+
+  const Json answer = parse_json(http::body_of(response), "the project's answer");
+  const auto note = [&](const char* action, const char* key, const Json& value) {
+    premises_.log.note(visit.person, action, {{"project", visit.project->id()}, {key, value}});
+  };
+  const Json kind = answer.value("task", Json()).is_object() ? answer["task"]["kind"] : Json();
+  if (posts("/v1/task")) note("start task", "kind", kind);
+  if (posts("/v1/task/stop")) note("stop task", "kind", kind);
+  if (posts("/v1/removal")) note("remove", "files", answer.at("files"));
+  if (request.method == "DELETE") note("delete", "part", request.path.substr(std::strlen("/v1/")));
+  return Response::json(answer);
+}
+
+// Once the log has it, it is carried out, also after a kill or a restore.
+Json Laboratory::withdraw(const Visit& visit) {
+  HostedProject& project = *visit.project;
+  project.refresh();
+  Traces traces = traces_from_json(project.ask("/inner/traces", json_in(visit.request)));
+  traces.add(traces_from_json(project.ask("/inner/copies", to_json(traces)).at("traces")));
+  const Json entry = premises_.log.add(visit.person, "withdraw",
+                                       {{"project", project.id()}, {"traces", to_json(traces)}});
+  Json outcome = project.outcome_of(entry["id"]);
+  outcome["backups"] = Json::array();
+  for (const Json& backup : premises_.log.entries("back up"))
+    outcome["backups"].push_back(backup["time"]);
+  return outcome;
 }
 
 Json Laboratory::sharing(const Visit& visit) {
@@ -174,20 +221,21 @@ Json Laboratory::sharing(const Visit& visit) {
           {"name", record.name},
           {"person", visit.person},
           {"members", record.members},
-          {"people", people()},
+          {"people", people_of(options_.state)},
           {"used", project.used()},
           {"quota", project.quota()},
           {"offers", !options_.offers.empty()},
-          {"grid", grid_},
+          {"grid", premises_.grid.address()},
           {"grid_agreed_by", project.uses_grid() ? record.grid_agreed_by : ""}};
 }
 
 void Laboratory::change_sharing(const Visit& visit) {
   const Json asked = json_in(visit.request);
-  const std::vector<std::string> known = people();
+  const std::vector<std::string> known = people_of(options_.state);
   const bool has_grid = asked.contains("grid"),
              agrees = json_get_or(asked, "grid", false, "sharing");
-  if (agrees && grid_.empty()) throw HttpError(409, "the operator offers no grid");
+  if (agrees && premises_.grid.address().empty())
+    throw HttpError(409, "the operator offers no grid");
   if (has_grid && !agrees) visit.project->leave_grid();
   visit.project->change([&](ProjectRecord& record) {
     if (asked.contains("name")) record.name = name_of_project(asked);
@@ -204,9 +252,15 @@ void Laboratory::change_sharing(const Visit& visit) {
                              [&](const auto& name) { return record.members.contains(name); }))
       throw HttpError(409, "a project needs a member; add another first, or delete the project");
     if (!agrees) return;
-    record.grid = grid_;
+    record.grid = premises_.grid.address();
     record.grid_agreed_by = visit.person;
   });
+  for (const char* key : {"add", "remove", "grid"}) {
+    if (!asked.contains(key)) continue;
+    premises_.log.note(visit.person,
+                       key == std::string_view("grid") ? "change grid" : "change members",
+                       {{"project", visit.project->id()}, {key, asked[key]}});
+  }
 }
 
 Json Laboratory::offered_folders() const {
@@ -229,6 +283,7 @@ Json Laboratory::add_offered(const Visit& visit) const {
   const auto offer = std::ranges::find(options_.offers, first, &fs::path::filename);
   const fs::path folder = fs::canonical(offer->parent_path() / name);
   visit.project->change([&](ProjectRecord& record) { record.folders.insert(folder); });
+  visit.project->refresh();
   return visit.project->ask("/inner/links", {{"folder", folder}});
 }
 

@@ -10,15 +10,21 @@
 #include "libfrag/http/server/router.h"
 #include "server/access/authorizer.h"
 #include "server/workbench/laboratory/projects.h"
+#include "server/workbench/laboratory/queue.h"
+#include "server/workbench/laboratory/vitals.h"
 
 namespace frag::workbench {
 
 class Laboratory {
  public:
-  // The state folder is prepared. `options` must outlive it.
-  explicit Laboratory(const LaboratoryOptions& options);
+  // The state folder is prepared. `options` and `log` must outlive it.
+  Laboratory(const LaboratoryOptions& options, ActionLog& log);
 
   http::Response handle(http::Request& request);
+
+  // The bearer of this token may do what operator_routes.h lists.
+  const std::string& operator_token() const { return operator_token_; }
+  Vitals& vitals() { return vitals_; }
 
  private:
   // What a member asks of a project; `request.path` is the part below the project's address.
@@ -32,21 +38,27 @@ class Laboratory {
   std::string person_of(const http::Request& request);
   // The same, but an image or a download may have the cookie of open_session() instead.
   std::string reader_of(const http::Request& request);
-  std::vector<std::string> people() const;
 
   http::Response open_session(const http::Request& request);
   Json overview(const std::string& person);
   http::Response answer_in_project(http::Request& request);
   Json sharing(const Visit& visit);
   void change_sharing(const Visit& visit);
+  Json withdraw(const Visit& visit);
+  void charge_room(const Visit& visit);
+  http::Response pass_to_project(const Visit& visit);
   Json offered_folders() const;
   Json add_offered(const Visit& visit) const;
 
   const LaboratoryOptions& options_;
-  const std::string grid_;  // its address; empty: none is offered
+  const Premises premises_;
+  const std::string operator_token_;
   const http::Page own_page_, page_of_projects_;
   Authorizer authorizer_;
-  Projects projects_;
+  Encoders encoders_{options_};
+  Projects projects_{premises_};
+  Queue queue_{premises_, projects_, encoders_};
+  Vitals vitals_{premises_, projects_, queue_, encoders_};
   http::Router router_;
 };
 

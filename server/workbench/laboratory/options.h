@@ -23,7 +23,11 @@ struct LaboratoryOptions {
   bool is_behind_proxy = false;
   std::filesystem::path certificate, key, grid;
   std::vector<std::filesystem::path> offers, programs;
-  std::uint64_t quota = 0;
+  std::filesystem::path records;  // with the log; empty: usual_records()
+  std::uint64_t quota = 0, min_free = 0;
+  std::uint64_t disk = 0;  // most bytes of all projects; 0: what the disk has
+  double task_minutes = 0;
+  std::uint64_t task_memory = 0;
 
   std::filesystem::path projects() const { return state / "projects"; }
   std::filesystem::path encoders() const { return state / "encoders"; }
@@ -32,5 +36,20 @@ struct LaboratoryOptions {
 };
 
 inline constexpr const char *kLaboratoryFile = "laboratory.json", *kPeopleFile = "tokens.json";
+// While the server runs, it has the `url` and the `token` for the operator's commands.
+inline constexpr const char* kOperatorFile = "operator.json";
+
+// Absolute, without links and without a final slash. It need not exist.
+std::filesystem::path full_folder(const std::filesystem::path& path);
+
+// A digest of the laboratory's key, which tells nothing about those for other purposes.
+std::string secret_of(const std::filesystem::path& state, const std::string& purpose);
+
+// The folder of the log, as the last start has recorded it, or else usual_records().
+std::filesystem::path records_of(const std::filesystem::path& state);
+// In the user's own state folder, where a restore does not reach. A copy of the laboratory at
+// another path has other records, so that a trial of a backup does not act on the original.
+// For a user without a home, it is a folder in `state`.
+std::filesystem::path usual_records(const std::filesystem::path& state);
 
 }  // namespace frag::workbench

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <fstream>
 #include <span>
 
 #include "libfrag/base/environment.h"
@@ -40,9 +41,10 @@ void add_entries(const fs::path& folder, std::string_view start, std::vector<fs:
 
 // The operator's credentials, and the places of the operator's caches.
 void remove_operators_variables() {
-  std::vector<std::string> names{"FRAG_TOKEN",    "FRAG_MIRROR_TOKENS", "FRAG_CERT",
-                                 "FRAG_KEY",      "HF_HUB_CACHE",       "HUGGINGFACE_HUB_CACHE",
-                                 "HF_TOKEN_PATH", "XDG_CONFIG_HOME"};
+  std::vector<std::string> names{
+      "FRAG_TOKEN",   "FRAG_MIRROR_TOKENS",    "FRAG_CERT",     "FRAG_KEY",
+      "HF_HUB_CACHE", "HUGGINGFACE_HUB_CACHE", "HF_TOKEN_PATH", "XDG_CONFIG_HOME",
+      "HF_TOKEN",     "HUGGING_FACE_HUB_TOKEN"};
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view text = *entry;
     if (text.starts_with("AWS_")) names.emplace_back(text.substr(0, text.find('=')));
@@ -53,20 +55,34 @@ void remove_operators_variables() {
 }  // namespace
 
 Json to_json(const ProjectStart& start) {
-  return {{"files", start.files},           {"encoders", start.encoders},
-          {"token", start.token},           {"device", start.terms.device},
-          {"encoder", start.terms.encoder}, {"invitation", start.terms.invitation},
-          {"readable", start.readable},     {"programs", start.programs}};
+  return {{"files", start.files},
+          {"encoders", start.encoders},
+          {"token", start.token},
+          {"device", start.terms.device},
+          {"encoder", start.terms.encoder},
+          {"invitation", start.terms.invitation},
+          {"readable", start.readable},
+          {"programs", start.programs},
+          {"label", start.label},
+          {"folders", start.terms.folders},
+          {"secret", start.terms.secret},
+          {"task_minutes", start.terms.task_minutes},
+          {"task_memory", start.terms.task_memory}};
 }
 
 ProjectStart project_start_from_json(const Json& json) {
   return {.files = json.at("files").get<fs::path>(),
           .encoders = json.at("encoders").get<fs::path>(),
           .token = json.at("token"),
+          .label = json.at("label"),
           .terms = {.device = json.at("device"),
                     .is_shared = true,
                     .encoder = json.at("encoder"),
-                    .invitation = json.at("invitation").get<fs::path>()},
+                    .invitation = json.at("invitation").get<fs::path>(),
+                    .folders = json.at("folders").get<std::vector<fs::path>>(),
+                    .secret = json.at("secret"),
+                    .task_minutes = json.at("task_minutes"),
+                    .task_memory = json.at("task_memory")},
           .readable = json.at("readable").get<std::vector<fs::path>>(),
           .programs = json.at("programs").get<std::vector<fs::path>>()};
 }
@@ -107,14 +123,18 @@ void enter_project(const ProjectStart& start) {
                                      {"XDG_STATE_HOME", home / "state"},
                                      {"HF_HOME", start.encoders}})
     ::setenv(name, folder.c_str(), 1);
+  ::setenv("HF_HUB_OFFLINE", "1", 1);
+  ::setenv("FRAG_JOB_LABEL", start.label.c_str(), 1);
+  // If the machine runs out of memory, the kernel shall end a project and not the server.
+  std::ofstream("/proc/self/oom_score_adj") << 500;
 
-  AllowedPlaces places{
-      .writable = {start.files, start.encoders, "/dev/null", "/dev/dri", "/dev/kfd"},
-      .readable = start.readable,
-      .programs = start.programs};
+  AllowedPlaces places{.writable = {start.files, "/dev/null", "/dev/dri", "/dev/kfd"},
+                       .readable = start.readable,
+                       .programs = start.programs};
   add_entries("/dev", "nvidia", places.writable);
-  places.readable.insert(places.readable.end(), {"/dev/urandom", "/dev/random", "/dev/zero",
-                                                 "/proc", "/sys", "/var/cache/fontconfig"});
+  places.readable.insert(places.readable.end(),
+                         {start.encoders, "/dev/urandom", "/dev/random", "/dev/zero", "/proc",
+                          "/sys", "/var/cache/fontconfig"});
   for (const char* name :
        {"ld.so.cache", "hosts", "host.conf", "resolv.conf", "nsswitch.conf", "gai.conf",
         "localtime", "fonts", "ssl/certs", "ssl/openssl.cnf", "pki/ca-trust", "pki/tls/certs"})

@@ -18,8 +18,9 @@ inline constexpr const char* kProjectFiles = "files";
 
 struct ProjectStart {
   std::filesystem::path files;     // with images/, work/ and home/
-  std::filesystem::path encoders;  // the cache of the hub, which all projects share
+  std::filesystem::path encoders;  // the cache of the hub, which all projects read
   std::string token;
+  std::string label;  // begins the names of its jobs on the grid
   Terms terms;
   std::vector<std::filesystem::path> readable, programs;
 };

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// All projects of a laboratory, and the one queue of their tasks. The queue is not stored: each
-// project keeps its task with the time at which it was asked for. Thread-safe.
+// All projects of a laboratory, and the disk that they share. Thread-safe.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "server/workbench/laboratory/hosted_project.h"
@@ -19,30 +18,32 @@ class Projects {
  public:
   using Shared = std::shared_ptr<HostedProject>;
 
-  // As HostedProject. Tasks that were interrupted continue in their order.
-  Projects(const LaboratoryOptions& options, std::string grid);
+  // `premises` must outlive it.
+  explicit Projects(const Premises& premises);
 
+  std::vector<Shared> all() const;
   std::vector<Shared> of_member(const std::string& person) const;
+  // Null if there is none.
+  Shared with_id(const std::string& id) const;
   // HttpError 404 both if there is no such project and if the person is no member of it.
   Shared find(const std::string& id, const std::string& person) const;
   // HttpError 409 if that person is a member of too many.
   Shared add(const std::string& name, const std::string& person);
-  void remove(const Shared& project);
+  // Returns as HostedProject::remove().
+  std::vector<std::string> remove(const Shared& project, const std::string& by);
 
-  // In their order: "by", "kind", "waiting" and "seconds_left", and for members "project" and
-  // "name".
-  Json queue(const std::string& person) const;
+  // The bytes of all of them.
+  std::uint64_t used() const;
+  // Why the laboratory cannot take that many bytes more; empty if it can.
+  std::string lack_of_room(std::uint64_t bytes = 0) const;
 
  private:
-  std::vector<Shared> all() const;
-  void give_turns();
-
-  const LaboratoryOptions& options_;
-  const std::string grid_;
-  mutable std::mutex mutex_;  // guards the two below
+  const Premises& premises_;
+  mutable std::mutex mutex_;  // guards projects_
   std::map<std::string, Shared> projects_;
-  std::vector<std::pair<Shared, Json>> queue_;
-  std::jthread thread_;  // last, so that it ends first
 };
+
+// False if its record is broken, which locks out only its own members.
+bool is_member(const HostedProject& project, const std::string& person);
 
 }  // namespace frag::workbench

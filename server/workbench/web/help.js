@@ -103,8 +103,8 @@ const TEXTS = {
     Your points are kept when you add later images.`,
   project: `Project
 
-    Only the members can see this project. Tasks of all projects wait in one queue, and run one at a
-    time.
+    Only the members can see this project. The laboratory runs one training at a time, and beside it
+    the other tasks of two people.
 
     A withdrawal deletes a patient's files, their labels and features, and the models and results
     that may contain them. The same files are refused from then on. Tables that name the patient

@@ -75,6 +75,7 @@ export async function attempt(work) {
 
 export async function load_project() {
   Object.assign(project, await get_json("v1/project"));
+  say_problem("away", project.away.map((note) => `Note: ${note}.`).join(" "));
   tell("models");
   tell("results");
 }

@@ -143,6 +143,19 @@ async function load_files() {
   show_leaving();
 }
 
+function not_reached({ originals, imported, unread, left_on, backups }) {
+  const kept = [
+    originals && `${count_of(originals, "original")} in the server's folders`,
+    imported && count_of(imported, "imported model"),
+    unread && `copies of, or among, ${count_of(unread, "file")} whose folder is away`,
+    backups.length && `${count_of(backups.length, "earlier backup")} of the operator`,
+    ...left_on.map((address) => `the copy on the grid at ${address}, which cannot be reached`),
+    "other projects, exported files and your own tables",
+  ];
+  const list = kept.filter((one) => one).join("; ");
+  return `Not reached: ${list}. The operator can withdraw a patient from all projects.`;
+}
+
 async function take_out(is_withdrawal) {
   const names = leaving();
   const question = is_withdrawal
@@ -167,11 +180,8 @@ async function take_out(is_withdrawal) {
   const more = is_withdrawal
     ? `, ${count_of(done.models, "model")} and ${count_of(done.results, "result")}`
     : "";
-  const left = done.left_on?.length
-    ? ` The grid at ${done.left_on[0]} is no longer offered and keeps a copy; ask the ` +
-      `operator to have it removed.`
-    : "";
-  $("leaving-note").textContent = `Deleted: ${count_of(done.files, "file")}${more}.${left}`;
+  const left = is_withdrawal ? not_reached(done) : "";
+  $("leaving-note").textContent = `Deleted: ${count_of(done.files, "file")}${more}. ${left}`;
 }
 
 async function load_sharing() {

@@ -77,7 +77,8 @@ export function show_assisting(progress) {
 function queue_text() {
   const queue = project.queue ?? [];
   const own = queue.findIndex((one) => location.pathname === `/projects/${one.project}/`);
-  const ahead = queue.slice(0, Math.max(0, own));
+  const trains = ({ kind }) => kind === "train";
+  const ahead = queue.slice(0, Math.max(0, own)).filter((one) => trains(one) === trains(task));
   if (!ahead.length) return " …";
   const people = [...new Set(ahead.map(({ by }) => by))];
   return `, after ${count_of(ahead.length, "task")} of ${people.join(", ")}`;
@@ -109,10 +110,11 @@ function state_line() {
   if (task.state === "failed")
     return make("p", { class: "bad" }, `${name} has failed: ${sentence(task.problem)}`);
   if (task.state === "stopped") {
+    const why = task.problem ? `, because ${task.problem}` : "";
     return make(
       "p",
       {},
-      `${name} was stopped.${task.kind === "train" ? " Its features are kept." : ""}`,
+      `${name} was stopped${why}.${task.kind === "train" ? " Its features are kept." : ""}`,
     );
   }
   return make(

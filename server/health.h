@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The answer to /healthz of the aggregator and of a laboratory.
+#pragma once
+
+#include <string>
+
+#include "libfrag/http/message.h"
+
+namespace frag {
+
+// 503 with the `trouble`, unless that is empty. Otherwise 200, with the object of `warnings`.
+inline http::Response health_answer(const std::string& trouble, const Json& warnings) {
+  if (!trouble.empty()) return http::Response::problem(503, trouble);
+  return http::Response::json({{"status", warnings.empty() ? "ok" : "degraded"},
+                               {"version", FRAG_VERSION},
+                               {"warnings", warnings}});
+}
+
+}  // namespace frag

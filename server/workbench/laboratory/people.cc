@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/laboratory/people.h"
+
+#include <algorithm>
+#include <iostream>
+#include <map>
+#include <set>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "server/access/token_file.h"
+#include "server/workbench/laboratory/options.h"
+#include "server/workbench/laboratory/project_record.h"
+#include "server/workbench/project.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+
+// The log knows a link by these digits of its digest, with which nobody can enter.
+constexpr std::size_t kDigitsOfLink = 16;
+
+// By their names.
+std::map<std::string, std::string> links_of(const fs::path& state) {
+  std::map<std::string, std::string> links;
+  for (const Token& token : read_tokens(state / kPeopleFile).value_or(std::vector<Token>())) {
+    if ((token.roles & kMember) != 0) links[token.name] = token.sha256.substr(0, kDigitsOfLink);
+  }
+  return links;
+}
+
+// A broken record could name anybody, so it is an error.
+void settle_projects_of_name(const fs::path& state, ActionLog& log, const Invited& invited) {
+  std::vector<fs::path> folders;
+  std::vector<std::string> names;
+  for (const fs::path& folder : project_folders(state)) {
+    const ProjectRecord record = read_project_record(folder);
+    if (!record.members.contains(invited.name)) continue;
+    folders.push_back(folder);
+    names.push_back(in_quotes(printable(record.name)));
+  }
+  if (folders.empty()) return;
+  const std::string which = count_of(names.size(), "project") + " (" + join(names, ", ") + ")";
+  if (invited.is_returning) return tell_status("the new link opens " + which);
+  if (!invited.is_newcomer) {
+    throw Error(Errc::refused, "an earlier " + invited.name + " is a member of " + which +
+                                   "; add --returning if this is the same person, or --newcomer "
+                                   "to take the earlier one out of them");
+  }
+  for (const fs::path& folder : folders) {
+    log.note(kByOperator, "change members",
+             {{"project", folder.filename()}, {"remove", invited.name}});
+    change_project_record(folder,
+                          [&](ProjectRecord& record) { record.members.erase(invited.name); });
+  }
+  tell_status("the earlier " + invited.name + " has left " + which +
+              "; frag laboratory hand-over gives a project to somebody else");
+}
+
+}  // namespace
+
+std::vector<std::string> people_of(const fs::path& state) {
+  std::vector<std::string> names;
+  for (const auto& [name, link] : links_of(state)) names.push_back(name);
+  return names;
+}
+
+void invite_person(const fs::path& state, ActionLog& log, const Invited& invited) {
+  const std::string& name = invited.name;
+  mend_links(state, log);
+  const auto links = links_of(state);
+  if (!invited.renews && links.contains(name))
+    throw Error(Errc::refused, name + " has a link; --renew makes a new one, and ends the old one");
+  if (!links.contains(name)) settle_projects_of_name(state, log, invited);
+  const auto address =
+      json_get<std::string>(read_json(state / kLaboratoryFile), "address", kLaboratoryFile);
+  const std::string token = renew_token(state / kPeopleFile, name, kMember);
+  Json told{{"person", name}, {"link", sha256_hex(token).substr(0, kDigitsOfLink)}};
+  if (links.contains(name)) told["ended"] = links.at(name);
+  log.add(kByOperator, "invite", told);
+  tell_status("send this link to " + name + " as you would a password; it cannot be printed again");
+  std::cout << address << "#" << token << "\n";
+}
+
+void revoke_person(const fs::path& state, ActionLog& log, const std::string& name) {
+  const auto links = links_of(state);
+  if (!links.contains(name))
+    throw Error(Errc::not_found, name + " has no link; frag laboratory list shows all links");
+  revoke_token(state / kPeopleFile, name);
+  log.add(kByOperator, "revoke", {{"person", name}, {"ended", links.at(name)}});
+  std::cout << "The link of " << name
+            << " no longer works, and their tasks stop. Their projects stay; frag laboratory "
+               "hand-over gives one to somebody else.\n";
+}
+
+StaleLinks stale_links(const fs::path& state, const ActionLog& log) {
+  StaleLinks stale;
+  std::set<std::string> ended;
+  for (const Json& entry : log.entries()) {
+    if (entry.contains("link")) stale.lost[entry.value("link", "")] = entry.value("person", "");
+    if (entry.contains("ended")) ended.insert(entry.value("ended", ""));
+  }
+  std::erase_if(stale.lost, [&](const auto& one) { return ended.contains(one.first); });
+  for (const auto& [name, link] : links_of(state)) {
+    if (ended.contains(link)) stale.ended.push_back(name);
+    stale.lost.erase(link);
+  }
+  return stale;
+}
+
+void mend_links(const fs::path& state, ActionLog& log) {
+  const StaleLinks stale = stale_links(state, log);
+  for (const std::string& name : stale.ended) {
+    revoke_token(state / kPeopleFile, name);
+    tell_status("the link of " + name + " had ended after this state was saved, and ends again");
+  }
+  for (const auto& [link, name] : stale.lost) {
+    log.add(kByServer, "lose link", {{"person", name}, {"ended", link}});
+    tell_warning("the link of " + name + " was made after this state was saved; invite them again");
+  }
+}
+
+}  // namespace frag::workbench

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The people of a laboratory and their links. The server need not run. Any thread.
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "server/workbench/laboratory/action_log.h"
+
+namespace frag::workbench {
+
+// The names of those with a link, sorted.
+std::vector<std::string> people_of(const std::filesystem::path& state);
+
+struct Invited {
+  std::string name;
+  bool renews = false;
+  // If projects have a member of that name without a link, one of these must say who this is.
+  bool is_returning = false, is_newcomer = false;
+};
+
+// Both print their result. Errc::refused, and Errc::not_found for revoking.
+void invite_person(const std::filesystem::path& state, ActionLog& log, const Invited& invited);
+void revoke_person(const std::filesystem::path& state, ActionLog& log, const std::string& name);
+
+// How the links of a restored state folder differ from the log.
+struct StaleLinks {
+  std::vector<std::string> ended;  // the names of those that were revoked or replaced since
+  std::map<std::string, std::string> lost;  // those that were made since, with their names
+};
+
+StaleLinks stale_links(const std::filesystem::path& state, const ActionLog& log);
+// Ends the former again, and tells the operator of both.
+void mend_links(const std::filesystem::path& state, ActionLog& log);
+
+}  // namespace frag::workbench

@@ -1,0 +1,325 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/traces.h"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cctype>
+#include <ctime>
+#include <functional>
+#include <utility>
+
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/http/message.h"
+#include "libfrag/image/formats/bio_formats.h"
+#include "libfrag/image/formats/read.h"
+#include "libfrag/image/formats/several_files.h"
+#include "libfrag/labels/file_walk.h"
+#include "libfrag/labels/image_files.h"
+#include "server/workbench/surveyed.h"
+#include "server/workbench/uploads.h"
+#include "server/workbench/withdrawn_files.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+using FileNames = std::set<std::string>;
+
+bool is_file_or_link(const fs::path& path) {
+  const fs::file_status status = fs::symlink_status(path);
+  return fs::is_regular_file(status) || fs::is_symlink(status);
+}
+
+// A link has the same one in every project. That of a file holds wherever its project lies.
+std::string trace_of_name(const Project& project, const fs::path& path) {
+  if (fs::is_symlink(path)) return mark_of_text(project, "link to " + read_symlink(path).string());
+  const fs::path projects = project.root().parent_path().parent_path().parent_path();
+  return mark_of_text(project, "file " + path.lexically_relative(projects).string());
+}
+
+// How the files of a project belong together, whether a member has chosen that or the survey.
+class FileLayout {
+ public:
+  explicit FileLayout(const Project& project)
+      : root_(project.root()), settings_(project.settings()) {
+    if (!settings_.own.empty() && !settings_.replaced.is_null())
+      settings_.keys["labels"] = settings_.replaced;
+    settings_.own.clear();
+    settings_ = Surveyed(images(), settings_).settings;
+  }
+
+  FileNames masks_of(const FileNames& names) const {
+    const LabelRule rule = settings_.recipe().labels;
+    const std::string& pattern = rule.from == LabelsFrom::mask ? rule.mask : rule.annotations;
+    FileNames found;
+    if (!rule.within_sources() || !is_per_source(pattern)) return found;
+    const std::string start = below_root(settings_.folder, "");
+    for (const std::string& name : names) {
+      if (!name.starts_with(start)) continue;
+      for (const std::string& sidecar : sidecar_names(pattern, name.substr(start.size()))) {
+        const std::string other = fs::path(start + sidecar).lexically_normal();
+        if (!other.starts_with("..") && is_file_or_link(root_ / other)) found.insert(other);
+      }
+    }
+    return found;
+  }
+
+  // Errors as Settings::scan().
+  FileNames channels_of(const FileNames& names) const {
+    FileNames found;
+    if (settings_.recipe().channel_files.empty()) return found;
+    const auto is_named = [&](const std::string& name) { return names.contains(name); };
+    for (const LabelledFile& entry : settings_.scan(images()).files) {
+      FileNames channels;
+      for (const fs::path& file : entry.channel_files)
+        channels.insert(file.lexically_relative(root_));
+      if (std::ranges::any_of(channels, is_named)) found.merge(channels);
+    }
+    return found;
+  }
+
+  // By a table. Errors as Settings::scan().
+  FileNames files_of(const std::string& specimen) const {
+    FileNames found;
+    if (settings_.recipe().labels.from != LabelsFrom::csv) return found;
+    for (const LabelledFile& entry : settings_.scan(images()).files) {
+      if (entry.group == specimen) found.insert(below_root(settings_.folder, entry.name));
+    }
+    return found;
+  }
+
+ private:
+  fs::path images() const { return below(root_, settings_.folder); }
+
+  const fs::path root_;
+  Settings settings_;
+};
+
+FileNames other_files(const Project& project, const FileNames& names) {
+  FileNames found;
+  for (const std::string& name : names) {
+    if (!can_open(project.root() / name)) continue;
+    for (const fs::path& file : other_files_of(project.root() / name))
+      found.insert(file.lexically_relative(project.root()));
+  }
+  return found;
+}
+
+bool has_one_colour(const fs::path& path) {
+  constexpr std::int64_t kMostPixels = std::int64_t{1} << 26;
+  try {
+    const ImageFile file = ImageFile::from_path(path);
+    const PageInfo page = file.info(0, {});
+    if (file.pages() > 1 || page.width * page.height > kMostPixels) return false;
+    const Image image = file.read(0, {});
+    const std::string bytes(image.packed());
+    return std::equal(bytes.begin() + image.pixel_bytes(), bytes.end(), bytes.begin());
+  } catch (const Error&) {
+    return false;
+  }
+}
+
+// Whether `is_meant` holds for a part of that length that neither begins nor ends within a word.
+// So "P-1" is a word of "P-1/a.png" and of "P-1_left.png", but not of "P-10.png".
+bool has_word(const std::string& name, std::size_t length,
+              const std::function<bool(const std::string&)>& is_meant) {
+  const auto is_in_word = [&](std::size_t at) {
+    const auto letter = static_cast<unsigned char>(at < name.size() ? name[at] : ' ');
+    return letter > 127 || std::isalnum(letter) != 0;
+  };
+  for (std::size_t at = 0; length > 0 && at + length <= name.size(); ++at) {
+    if (!is_in_word(at - 1) && !is_in_word(at + length) && is_meant(name.substr(at, length)))
+      return true;
+  }
+  return false;
+}
+
+// The number of an upload is no part of its name.
+std::string name_to_search(const std::string& name, bool is_upload) {
+  return normal_form(is_upload ? name.substr(name.find('/') + 1) : name);
+}
+
+NamedFiles all_files_of(const Project& project) {
+  return {names_below(project.root()), names_below(project.work() / kUploads)};
+}
+
+}  // namespace
+
+void Traces::add(const Traces& more) {
+  marks.insert(more.marks.begin(), more.marks.end());
+  sizes.insert(more.sizes.begin(), more.sizes.end());
+  names.insert(more.names.begin(), more.names.end());
+  word_bytes = std::max(word_bytes, more.word_bytes);
+  at = std::max(at, more.at);
+}
+
+Json to_json(const Traces& traces) {
+  return {{"marks", traces.marks},
+          {"sizes", traces.sizes},
+          {"names", traces.names},
+          {"word_bytes", traces.word_bytes},
+          {"at", traces.at}};
+}
+
+Traces traces_from_json(const Json& json) {
+  const std::string what = "a withdrawal";
+  return {json_get<Marks>(json, "marks", what),
+          json_get<std::set<std::uint64_t>>(json, "sizes", what),
+          json_get<Marks>(json, "names", what), json_get<std::size_t>(json, "word_bytes", what),
+          json_get<std::int64_t>(json, "at", what)};
+}
+
+std::set<std::string> names_below(const fs::path& folder) {
+  if (!fs::is_directory(folder)) return {};
+  const FolderWalk walk = walk_folder(folder);
+  FileNames names(walk.files.begin(), walk.files.end());
+  for (const Passed& one : walk.passed) {
+    if (one.why == Passed::dead_link || one.why == Passed::exported) names.insert(one.name);
+  }
+  return names;
+}
+
+std::int64_t time_of_arrival(const fs::path& path) {
+  struct stat status {};
+  return ::lstat(path.c_str(), &status) == 0 ? status.st_mtime : 0;
+}
+
+std::set<fs::path> paths_of(const Project& project, const NamedFiles& named) {
+  std::set<fs::path> paths;
+  const auto add = [&](const fs::path& folder, const std::string& name) {
+    if (!is_file_or_link(*paths.insert(below(folder, name)).first))
+      throw http::HttpError(404, "the project has no file " + in_quotes(name));
+  };
+  for (const std::string& name : named.files) add(project.root(), name);
+  for (const std::string& name : named.uploads) add(project.work() / kUploads, name);
+  return paths;
+}
+
+std::map<fs::path, std::string> marks_of_files(const Project& project, const NamedFiles& named) {
+  const FileNames masks = FileLayout(project).masks_of(names_below(project.root()));
+  const FileNames parts = other_files(project, named.files);
+  std::map<fs::path, std::string> marks;
+  for (const fs::path& path : paths_of(project, named)) {
+    const std::string name = path.lexically_relative(project.root());
+    if (!can_open(path)) {
+      if (fs::is_symlink(path)) marks[path] = mark_of_link(project, fs::read_symlink(path));
+      continue;
+    }
+    const FileKind::Is kind = kind_of_file(path.parent_path(), path.filename()).is;
+    const bool is_image =
+        kind == FileKind::image || (kind == FileKind::other && !parts.contains(name));
+    if (is_image && !masks.contains(name) && fs::file_size(path) > 0 && !has_one_colour(path))
+      marks[path] = mark_of_file(path);
+  }
+  return marks;
+}
+
+Traces traces_of(const Project& project, NamedFiles named) {
+  const FileLayout layout(project);
+  named.files.merge(layout.channels_of(named.files));
+  const auto marks = marks_of_files(project, named);
+  named.files.merge(layout.masks_of(named.files));
+  named.files.merge(other_files(project, named.files));
+  Traces traces;
+  traces.at = std::time(nullptr);
+  for (const fs::path& path : paths_of(project, named)) {
+    const bool is_marked = marks.contains(path);
+    if (is_marked) traces.marks.insert(marks.at(path));
+    if (is_marked && can_open(path)) traces.sizes.insert(fs::file_size(path));
+    // The file of a link may be gone when a restored project looks for it.
+    if (!is_marked || fs::is_symlink(path)) traces.names.insert(trace_of_name(project, path));
+  }
+  return traces;
+}
+
+Json find_patient(const Project& project, const std::string& patient) {
+  const std::string word = normal_form(patient);
+  FileNames similar, removed;
+  const auto is_meant = [&](const std::string& name, bool is_upload) {
+    const std::string own = name_to_search(name, is_upload);
+    if (has_word(own, word.size(), [&](const std::string& part) { return part == word; }))
+      return true;
+    if (without_case(own).find(without_case(word)) != std::string::npos) similar.insert(name);
+    return false;
+  };
+  NamedFiles named = all_files_of(project);
+  std::erase_if(named.files, [&](const std::string& name) { return !is_meant(name, false); });
+  std::erase_if(named.uploads, [&](const std::string& name) { return !is_meant(name, true); });
+  std::string problem;
+  try {
+    named.files.merge(FileLayout(project).files_of(patient));
+  } catch (const Error& error) {
+    problem = error.what();
+  }
+  Traces traces;
+  if (!named.files.empty() || !named.uploads.empty()) traces = traces_of(project, named);
+  traces.names.insert(mark_of_text(project, "word " + word));
+  traces.word_bytes = word.size();
+  const Json record = record_of_removed(project);
+  for (const auto& [mark, entry] : record.items()) {
+    for (const char* kind : {"files", "uploads"}) {
+      for (const std::string& name : entry.value(kind, FileNames())) {
+        if (!is_meant(name, kind == std::string_view("uploads"))) continue;
+        removed.insert(name);
+        traces.marks.insert(mark);
+        if (entry.contains("size")) traces.sizes.insert(entry["size"].get<std::uint64_t>());
+      }
+    }
+  }
+  for (const std::string& name : named.files) similar.erase(name);
+  return {{"traces", to_json(traces)},
+          {"removed", removed},
+          {"similar", similar},
+          {"problem", problem}};
+}
+
+TracedFiles files_with_traces(const Project& project, const Traces& traces) {
+  TracedFiles found{all_files_of(project)};
+  const auto is_patient = [&](const std::string& word) {
+    return traces.names.contains(mark_of_text(project, "word " + word));
+  };
+  const auto has_name = [&](const fs::path& path, const std::string& searched) {
+    return time_of_arrival(path) <= traces.at &&
+           (traces.names.contains(trace_of_name(project, path)) ||
+            has_word(searched, traces.word_bytes, is_patient));
+  };
+  const auto has_mark = [&](const fs::path& path) {
+    std::error_code gone;
+    if (is_symlink(path, gone) && traces.marks.contains(mark_of_link(project, read_symlink(path))))
+      return true;
+    if (!can_open(path)) {
+      if (!traces.sizes.empty() && is_symlink(path, gone)) ++found.unread;
+      return false;
+    }
+    return traces.sizes.contains(file_size(path, gone)) &&
+           traces.marks.contains(mark_of_file(path));
+  };
+  std::erase_if(found.named.uploads, [&](const std::string& name) {
+    const fs::path path = project.work() / kUploads / name;
+    return !has_name(path, name_to_search(name, true)) && !has_mark(path);
+  });
+  const FileNames all = std::exchange(found.named.files, {});
+  FileNames copies;
+  for (const std::string& name : all) {
+    if (has_name(project.root() / name, name_to_search(name, false))) {
+      found.named.files.insert(name);
+    } else if (has_mark(project.root() / name)) {
+      copies.insert(name);
+    }
+  }
+  if (FileNames& files = found.named.files; !files.empty() || !copies.empty()) {
+    const FileLayout layout(project);
+    for (const std::string& mask : layout.masks_of(all)) copies.erase(mask);
+    files.merge(copies);
+    files.merge(layout.masks_of(files));
+    files.merge(other_files(project, files));
+  }
+  const Json removed = record_of_removed(project);
+  found.had_others = std::ranges::any_of(
+      traces.marks, [&](const std::string& mark) { return removed.contains(mark); });
+  return found;
+}
+
+}  // namespace frag::workbench

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Finds a patient's files in a shared project, and finds them again in another project or in a
+// restored backup.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <set>
+#include <string>
+
+#include "libfrag/dataset/withdrawal_marks.h"
+#include "server/workbench/project.h"
+
+namespace frag::workbench {
+
+// `files` are below the root, and `uploads` are like "3/a.png".
+struct NamedFiles {
+  std::set<std::string> files, uploads;
+};
+
+// What a laboratory records of withdrawn files. It tells neither their names nor their pixels.
+struct Traces {
+  Marks marks;
+  std::set<std::uint64_t> sizes;  // of the marked files, so that few others are read
+  // As mark_of_text(): of links, of files without a mark, and of a word that names the patient.
+  Marks names;
+  std::size_t word_bytes = 0;  // 0: there is no such word
+  std::int64_t at = 0;         // in seconds since 1970; a later file of such a name is another one
+
+  void add(const Traces& more);
+};
+
+Json to_json(const Traces& traces);
+Traces traces_from_json(const Json& json);
+
+// Of all files below a folder, which need not exist, with the links that lead nowhere.
+std::set<std::string> names_below(const std::filesystem::path& folder);
+
+// When the file or the link came into the project, in seconds since 1970.
+std::int64_t time_of_arrival(const std::filesystem::path& path);
+
+// HttpError 404 if one does not exist; errors as below().
+std::set<std::filesystem::path> paths_of(const Project& project, const NamedFiles& named);
+
+// The marks of those that have one. Masks, tables, empty files and images of one colour have none,
+// because those of other patients may be equal. Errors as paths_of().
+std::map<std::filesystem::path, std::string> marks_of_files(const Project& project,
+                                                            const NamedFiles& named);
+
+// Of these files, with their other channels and their masks. Errors as paths_of().
+Traces traces_of(const Project& project, NamedFiles named);
+
+// Looks for the files whose paths have that text as a whole word, or whose specimen it is by a
+// table. Returns their `traces`, the names of `removed` ones, the `similar` names that were passed
+// over, and a `problem` if the table cannot be read.
+Json find_patient(const Project& project, const std::string& patient);
+
+struct TracedFiles {
+  NamedFiles named;          // with their copies and masks
+  bool had_others = false;   // the project has had such files, which were only removed
+  std::uint64_t unread = 0;  // files that cannot be compared, because their folder is away
+
+  bool any() const { return had_others || !named.files.empty() || !named.uploads.empty(); }
+};
+
+TracedFiles files_with_traces(const Project& project, const Traces& traces);
+
+}  // namespace frag::workbench
