@@ -11,3 +11,8 @@ install(FILES ${CMAKE_CURRENT_BINARY_DIR}/frag-mirror@.service frag-mirror@.time
         DESTINATION lib/systemd/system)
 install(FILES frag-mirror.sysusers.conf DESTINATION lib/sysusers.d RENAME frag-mirror.conf)
 install(FILES frag-mirror.tmpfiles.conf DESTINATION lib/tmpfiles.d RENAME frag-mirror.conf)
+
+configure_file(frag-laboratory.service.in frag-laboratory.service @ONLY)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/frag-laboratory.service DESTINATION lib/systemd/system)
+install(FILES frag-laboratory.sysusers.conf DESTINATION lib/sysusers.d RENAME frag-laboratory.conf)
+install(FILES laboratory.toml DESTINATION ${CMAKE_INSTALL_DATADIR}/libfrag/laboratory)

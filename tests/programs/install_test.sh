@@ -9,6 +9,7 @@ done
 for file in libexec/libfrag/frag-workbench \
   share/libfrag/manifests/{pva-cryogel.toml,slurm/worker.sbatch} \
   share/libfrag/{server/nginx.conf,aggregator/nginx.conf,aggregator/fragagg.toml} \
+  share/libfrag/laboratory/laboratory.toml lib/systemd/system/frag-laboratory.service \
   share/doc/libfrag/docs/reference/sampling.md \
   lib/systemd/system/{frag-mirror@.service,frag-mirror@.timer,fragd.service,fragagg.service}; do
   [[ -s usr/$file ]] || fail "$file is not installed"

@@ -142,7 +142,7 @@ kill -TERM $pid; wait $pid || fail "SIGTERM"
 
 # the systemd units
 if command -v systemd-analyze >/dev/null; then
-  for unit in server/mirror/fragd.service tools/frag-mirror@.service; do
+  for unit in server/mirror/fragd.service tools/frag-{mirror@,laboratory}.service; do
     name=${unit##*/}
     sed "s#^ExecStart=/[^ ]*/#ExecStart=$FRAG_BIN_DIR/#" "$FRAG_BIN_DIR/../$unit" >"$name"
     systemd-analyze verify --man=no "./$name" >verify.out 2>&1 || fail "$name: $(<verify.out)"
