@@ -215,6 +215,12 @@ if(FRAG_TRAINER)
   frag_script_test("frag laboratory keeps projects apart" SCRIPT frag/laboratory_test.py ARGS walls)
   frag_script_test("frag laboratory keeps uploads and tasks, and withdraws patients"
     SCRIPT frag/laboratory_test.py ARGS keeping)
+  frag_script_test("frag laboratory is fair to its people, and obeys its operator"
+    SCRIPT frag/laboratory_operator_test.py ARGS people)
+  frag_script_test("frag laboratory outlasts shares, certificates and restores"
+    SCRIPT frag/laboratory_operator_test.py ARGS service)
+  frag_script_test("frag laboratory keeps its promises through drawn series of events"
+    SCRIPT frag/laboratory_series_test.py)
   frag_script_test("frag laboratory leads from a link to a table and a report"
     SCRIPT frag/laboratory_page_test.py ARGS images)
   frag_script_test("frag laboratory leads from a slide to area fractions"

@@ -95,6 +95,7 @@ class Laboratory(contextlib.ExitStack):
             skip("./install-packages installs nginx")
         openssl(
             "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=laboratory "
+            "-days 90 "
             f"-addext subjectAltName=IP:{host} -keyout key.pem -out certificate.pem"
         )
         self.port = free_port()
@@ -123,6 +124,27 @@ class Laboratory(contextlib.ExitStack):
         meanwhile()
         self.server.start()
         self.server.says("Make a link")
+
+    @contextlib.contextmanager
+    def restarted_with(self, options="", without="", **variables):
+        """Afterwards, it runs as before."""
+        server = self.server
+        command, environment = server.command, server.environment
+        kept = " ".join(command[1:]).replace(without, "")
+        server.command = [command[0], *kept.split(), *options.split()]
+        server.environment = environment | variables
+        self.kill_and_start()
+        yield
+        server.command, server.environment = command, environment
+        self.kill_and_start()
+
+    def restore(self, backup):
+        """After the server has ended. Its projects end a moment later."""
+        for lock in Path("lab").glob("projects/*/lock"), Path("lab").rglob("task.lock"):
+            for file in list(lock):
+                subprocess.run(["flock", file, "true"], check=True)
+        shutil.rmtree("lab")
+        subprocess.run(["cp", "-a", backup, "lab"], check=True)
 
     def browser(self):
         """Chromium with a profile of its own, which trusts this one certificate."""

@@ -261,7 +261,8 @@ def check_withdrawal(own, names):
     for name in names[0], "cells/copy.png":
         own.put(name, content)
     deleted = own.ask("/v1/withdrawal", {"files": names[:1]})
-    assert deleted == {"files": 2, "models": 2, "results": 0, "left_on": []}
+    unreached = {"originals": 0, "imported": 0, "unread": 0, "left_on": [], "backups": []}
+    assert deleted == {"files": 2, "models": 2, "results": 0} | unreached
     for file in filter(Path.is_file, own.folder().rglob("*")):
         assert content not in file.read_bytes(), file
     assert not any(map(Path.is_file, (own.folder() / "home/cache/libfrag").rglob("*")))
