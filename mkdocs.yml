@@ -70,6 +70,7 @@ nav:
   - For operators:
       - operators/installing.md
       - operators/laboratory.md
+      - operators/laboratory-care.md
       - operators/walk-through.md
       - operators/datasets.md
       - operators/mirrors.md
