@@ -18,9 +18,12 @@ void judge_size(StudyMeasure& measure, std::size_t size, const SizeVerdict& test
                 const Study& study) {
   measure.verdict = test.grade(size);
   const bool is_tested = measure.verdict != "untested";
-  if (is_tested) measure.deviation = test.deviation(size);
-  measure.reason = is_tested ? "against held-out masks: " + measure.deviation
+  measure.reason = is_tested ? "held-out masks have such regions, but their maps had no whole one"
                              : "no held-out masks have enough regions of this class";
+  if (is_tested && test.mapped.at(size)) {
+    measure.deviation = test.deviation(size);
+    measure.reason = "against held-out masks: " + measure.deviation;
+  }
   if (size == kInterceptMeasure) return;
   if (is_tested && study.options.min_diameter > 0)
     measure.reason += ", for regions from 10 pixels on";
@@ -42,7 +45,8 @@ void judge_share(StudyMeasure& measure, const Verdict& verdict, const ClassVerdi
   } else if (verdict.maps && verdict.maps->complete > 0 && test.iou) {
     constexpr double kMostShareDeviation = 0.1;
     measure.verdict = test.share_error > kMostShareDeviation * test.labelled_share ? "off" : "good";
-    measure.reason = "against held-out masks: off by " + format_fixed(100 * test.share_error, 1) +
+    measure.deviation = format_fixed(100 * test.share_error, 1);
+    measure.reason = "against held-out masks: off by " + measure.deviation +
                      " percentage points per image, at a mean of " +
                      format_fixed(100 * test.labelled_share, 1) + " %";
   } else {

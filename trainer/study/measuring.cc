@@ -208,13 +208,18 @@ class StudyMeasuring {
                        : 0U;
       if (measure.key == kShareOfImages) own.sampling = sampling_of_images(own.values, images);
       if (missing == 0 || (m > 0 && measure.size != kMedianMeasure)) continue;
-      tell_warning(
-          "in " + count_of(missing, "specimen") + " of " + in_quotes(condition.name) +
-          (m == 0
-               ? ", there are only classes that are left out, so the means are those of the others"
-               : ", the class " + in_quotes(study_.model().classes[measure.number]) +
-                     " is continuous or has no whole region, so its mean sizes are those of the "
-                     "others"));
+      const auto measured =
+          std::ranges::count_if(own.values, [](double value) { return !std::isnan(value); });
+      const std::string where =
+          "in " + count_of(missing, "specimen") + " of " + in_quotes(condition.name);
+      const std::string cause = m == 0 ? ", there are only classes that are left out"
+                                       : ", the class " +
+                                             in_quotes(study_.model().classes[measure.number]) +
+                                             " is continuous or has no whole region";
+      const std::string means = m == 0 ? "means" : "mean sizes";
+      tell_warning(where + cause +
+                   (measured == 0 ? ", so this condition has no " + means
+                                  : ", so the " + means + " are those of the others"));
     }
   }
 

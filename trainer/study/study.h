@@ -67,7 +67,7 @@ struct StudyMeasure {
   double indented = 0;                // as in RegionSizes; the most in any condition
   std::string verdict = "untested";   // as SizeVerdict::grade(), or "corrected"
   std::string reason{};
-  std::string deviation{};  // as SizeVerdict::deviation(), if it is a tested size
+  std::string deviation{};  // from held-out masks: as SizeVerdict::deviation(), or in points
 };
 inline constexpr const char *kShareOfArea = "share", *kShareOfImages = "image_share";
 

@@ -97,6 +97,21 @@ class StudyMethods {
       say("Only chosen regions of the images were measured.");
   }
 
+  void describe_test_of_maps() {
+    const Json& verdict = study_.model().verdict;
+    if (verdict.is_object() && verdict.value("mean_iou", Json()).is_number())
+      say("On held-out images, its maps had a mean IoU of " +
+          format_fixed(verdict["mean_iou"].get<double>(), 2) + ".");
+    std::vector<std::string> errors;
+    for (const StudyMeasure& one : study_.measures) {
+      if (one.key == kShareOfArea && !one.deviation.empty())
+        errors.push_back(one.deviation + " for " + study_.model().classes[one.number]);
+    }
+    if (!errors.empty())
+      say("There, the mean error of an image's area fraction in percentage points was " +
+          join(errors, ", ") + ".");
+  }
+
   void describe_shares() {
     if (!study_.has_maps())
       say("For each specimen, the share of each predicted class among its " + study_.model().unit +
@@ -107,6 +122,7 @@ class StudyMethods {
     if (!study_.options.leave_out.empty())
       say("These classes were not counted in the total: " + join(study_.options.leave_out, ", ") +
           ".");
+    describe_test_of_maps();
     if (!study_.count.corrects) return;
     say("The area fractions were corrected by a count of " +
         count_of(study_.count.named, "random point") +
@@ -131,15 +147,21 @@ class StudyMethods {
     say("D10, D50 and D90 are percentiles of that diameter by number, in the plane of the section. "
         "The aspect ratio is the mean ratio of the axes of the fitted ellipses, and the mean "
         "intercept length was measured along all rows and columns of pixels.");
-    std::vector<std::string> tests;
+    std::vector<std::string> tests, missed;
     for (const StudyMeasure& one : study_.measures) {
+      const std::string& name = study_.model().classes[one.number];
       if (!one.deviation.empty() && (one.size == kNumberMeasure || one.size == kMedianMeasure))
-        tests.push_back(one.deviation + " for the " + one.words + " of " +
-                        study_.model().classes[one.number]);
+        tests.push_back(one.deviation + " for the " + one.words + " of " + name);
+      if (one.size == kMedianMeasure && one.verdict == "off" && one.deviation.empty())
+        missed.push_back(name);
     }
-    say(tests.empty()
-            ? "Numbers and diameters were not tested against masks."
-            : "On held-out images, the maps differed from the masks by " + join(tests, ", ") + ".");
+    if (!tests.empty())
+      say("On held-out images, the maps differed from the masks by " + join(tests, ", ") + ".");
+    if (!missed.empty())
+      say("Unlike the held-out masks, their maps had no whole region of " + join(missed, ", ") +
+          ".");
+    if (tests.empty() && missed.empty())
+      say("Numbers and diameters were not tested against masks.");
   }
 
   void describe_intervals() {
