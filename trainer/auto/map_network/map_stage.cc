@@ -127,7 +127,11 @@ std::unique_ptr<MapStage> MapStage::consider(const MapTask& task) {
   if (stage->held_.empty() && !is_one_slide) {
     decline_network(
         "testing one needs whole groups that can be spared, while a third of each class's labels "
-        "remain; label more images");
+        "remain; label more images" +
+        std::string(stage->is_of_slides()
+                        ? ", or larger regions of a single slide. Without a network, boxes leave a "
+                          "rim of glass that counts as tissue"
+                        : ""));
     return nullptr;
   }
   if (!continues) stage->measure_regions();
