@@ -7,7 +7,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/folder_change.h"
-#include "libfrag/dataset/features/encoder_folder.h"
+#include "libfrag/base/user_cache.h"
 #include "libfrag/fetch/withdrawals.h"
 #include "server/workbench/exports.h"
 #include "server/workbench/label_sheet.h"
@@ -26,10 +26,11 @@ namespace {
 namespace fs = std::filesystem;
 
 // The features of a converted or joined image bear the marks of the file that a dataset has made of
-// it, which are not known here. So all leave; the project has a folder of features of its own.
+// it, which are not known here. So the project's whole cache leaves, with the copies that a killed
+// command has left in it.
 void forget_features(const Marks& marks) {
   forget_withdrawn_sources(marks);
-  remove_tree(usual_features_folder());
+  remove_tree(user_cache_folder());
 }
 
 void delete_files(const fs::path& folder, const std::set<std::string>& names) {

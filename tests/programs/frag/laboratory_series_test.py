@@ -33,7 +33,7 @@ def files_of(patient):
     }
 
 
-def has_any(folder, contents):
+def file_with(folder, contents):
     for root, _, names in os.walk(folder):
         for name in names:
             try:
@@ -41,8 +41,8 @@ def has_any(folder, contents):
             except FileNotFoundError:
                 continue
             if any(content in stored for content in contents):
-                return True
-    return False
+                return Path(root, name)
+    return None
 
 
 class Series:
@@ -162,9 +162,9 @@ class Series:
             assert own.ask("/v1/files")["files"] == sorted(self.labels[name])
             saved = {file: label for file, label in self.labels[name].items() if label}
             assert own.ask("/v1/images")["corrections"] == saved
-            assert not has_any(own.folder().parent, gone.values())
+            assert not (left := file_with(own.folder().parent, gone.values())), left
             # The tables and the report of a model name its images.
-            assert not has_any(own.folder() / "work/models", [file.encode() for file in gone])
+            assert not file_with(own.folder() / "work/models", [file.encode() for file in gone])
             self.tally["models seen"] += len(own.ask("/v1/project")["models"])
 
     def play(self):
@@ -181,11 +181,11 @@ class Series:
         self.compare()
         everywhere = set.intersection(*self.withdrawn.values())
         gone = [content for patient in everywhere for content in files_of(patient).values()]
-        until(lambda: not any(has_any(one, gone) for one in ("grid", "desk")), "a clean grid")
+        until(lambda: not any(file_with(one, gone) for one in ("grid", "desk")), "a clean grid")
         log = json.loads(self.lab.command("log", "--json"))
         told = [(one["by"], one["action"]) for one in log if one["by"] != "(server)"]
         assert [one for one in told if one[1] != "end task"] == self.actions, (told, self.actions)
-        assert not has_any("records", [f"/P{patient}.".encode() for patient in PATIENTS])
+        assert not file_with("records", [f"/P{patient}.".encode() for patient in PATIENTS])
 
 
 def main():

@@ -260,6 +260,9 @@ def check_withdrawal(own, names):
     own.ask("/v1/removal", {"files": [names[0], "cells/copy.png"]})
     for name in names[0], "cells/copy.png":
         own.put(name, content)
+    abandoned = own.folder() / "home/cache/libfrag/private/0/copy.frag"  # as a kill leaves it
+    abandoned.mkdir(parents=True)
+    (abandoned / "00000.tar").write_bytes(content)
     deleted = own.ask("/v1/withdrawal", {"files": names[:1]})
     unreached = {"originals": 0, "imported": 0, "unread": 0, "left_on": [], "backups": []}
     assert deleted == {"files": 2, "models": 2, "results": 0} | unreached
