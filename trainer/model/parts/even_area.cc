@@ -2,6 +2,7 @@
 #include "trainer/model/parts/even_area.h"
 
 #include <algorithm>
+#include <cmath>
 #include <opencv2/imgproc.hpp>
 #include <span>
 
@@ -14,6 +15,8 @@ namespace {
 constexpr int kEvenCell = 4;
 // They may differ from their mean by this share of the levels of training.
 constexpr double kShareOfEvenLevels = 0.1;
+// A sample stands for the squares whose mean differs from its own by this share of that.
+constexpr double kShareOfSameMean = 0.1;
 
 // A plane for each channel.
 std::vector<cv::Mat> means_of_cells(const cv::Mat& pixels) {
@@ -36,8 +39,9 @@ cv::Mat roughness_of_cells(const cv::Mat& pixels) {
 
 }  // namespace
 
-EvenArea::EvenArea(const ModelCard& card)
-    : tolerance_(card.levels ? kShareOfEvenLevels * (card.levels->high - card.levels->low) : 0) {}
+EvenArea::EvenArea(const ModelCard& card, std::int64_t edge_of_square)
+    : tolerance_(card.levels ? kShareOfEvenLevels * (card.levels->high - card.levels->low) : 0),
+      edge_of_square_(edge_of_square) {}
 
 std::optional<std::vector<EvenArea::Spot>> EvenArea::add(std::size_t piece, const Image& image,
                                                          const Box& box, std::size_t most_specks) {
@@ -81,6 +85,16 @@ std::optional<std::vector<EvenArea::Spot>> EvenArea::add(std::size_t piece, cons
     if (range.high - range.low > 2 * tolerance) return std::nullopt;
   }
   ranges_ = std::move(ranges);
+  const int step = static_cast<int>(edge_of_square_) / kEvenCell;
+  for (int y = 0; y < is_usual.rows; y += step) {
+    for (int x = 0; x < is_usual.cols; x += step) {
+      const cv::Rect own = cv::Rect(x, y, step, step) & cv::Rect({}, is_usual.size());
+      if (cv::countNonZero(is_usual(own)) < own.area()) continue;
+      Square& square = squares_.emplace_back(Square{spot_at({x, y}), {}});
+      for (const cv::Mat& cells : planes)
+        square.means.push_back(cv::mean(cells(own))[0] / levels_per_unit(image.bits()));
+    }
+  }
   return specks;
 }
 
@@ -90,6 +104,24 @@ std::vector<EvenArea::Spot> EvenArea::samples() const {
                                         [](const Range& one) { return one.high - one.low; });
   std::vector<Spot> spots{widest.lowest, widest.highest, ranges_.back().highest};
   spots.erase(std::unique(spots.begin(), spots.end()), spots.end());
+  const auto is_shown = [&](const Square& square) {
+    return std::ranges::any_of(spots, [&](const Spot& one) {
+      const std::int64_t x = one.x - square.corner.x, y = one.y - square.corner.y;
+      return one.piece == square.corner.piece && std::min(x, y) >= 0 &&
+             std::max(x, y) < edge_of_square_;
+    });
+  };
+  for (std::size_t plane = 0; plane < ranges_.size() && !squares_.empty(); ++plane) {
+    const auto mean_of = [plane](const Square& one) { return one.means[plane]; };
+    const auto [lowest, highest] = std::ranges::minmax_element(squares_, {}, mean_of);
+    for (const auto& extreme : {lowest, highest}) {
+      const auto stands_for_it = [&](const Square& one) {
+        return is_shown(one) &&
+               std::abs(mean_of(one) - mean_of(*extreme)) <= kShareOfSameMean * tolerance_;
+      };
+      if (std::ranges::none_of(squares_, stands_for_it)) spots.push_back(extreme->corner);
+    }
+  }
   return spots;
 }
 

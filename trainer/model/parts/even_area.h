@@ -26,8 +26,9 @@ class EvenArea {
     bool operator==(const Spot&) const = default;
   };
 
-  // The levels of training are the yardstick. Without them, nothing is even.
-  explicit EvenArea(const ModelCard& card);
+  // The levels of training are the yardstick. Without them, nothing is even. A sample shows the
+  // model at least the square of that edge around its spot.
+  EvenArea(const ModelCard& card, std::int64_t edge_of_square);
 
   // Adds that box of the image as a piece, if the area then is still even. Up to `most_specks` of
   // its squares may have something else, such as dust; it returns these, for the model to look at
@@ -35,8 +36,8 @@ class EvenArea {
   static constexpr int kEdgeOfSpeck = 32;
   std::optional<std::vector<Spot>> add(std::size_t piece, const Image& image, const Box& box,
                                        std::size_t most_specks = 0);
-  // The darkest and the brightest in the channel that varies most, and the roughest. None without
-  // pieces.
+  // The darkest and the brightest in the channel that varies most, and the roughest. These may be
+  // dust, so it adds the squares that are extreme as a whole, if they differ. None without pieces.
   std::vector<Spot> samples() const;
 
  private:
@@ -45,8 +46,15 @@ class EvenArea {
     Spot lowest, highest;
   };
 
+  struct Square {
+    Spot corner;
+    std::vector<double> means;  // as `ranges_`, but in the unit of the card's levels
+  };
+
   const double tolerance_;
-  std::vector<Range> ranges_;  // over small cells: the mean of each channel, then the roughness
+  const std::int64_t edge_of_square_;
+  std::vector<Square> squares_;  // without specks
+  std::vector<Range> ranges_;    // over small cells: the mean of each channel, then the roughness
 };
 
 }  // namespace frag::trainer

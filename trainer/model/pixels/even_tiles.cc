@@ -30,7 +30,7 @@ class EvenTiles {
       : classifier_(classifier), input_(input), wanted_(wanted) {}
 
   ComputedPart pass_over(std::vector<BoxToMap>& tiles) {
-    EvenArea area(classifier_.card);
+    EvenArea area(classifier_.card, kSpeck);
     std::vector<EvenTile> even;
     std::vector<BoxToMap> others;
     for (const BoxToMap& tile : tiles) {

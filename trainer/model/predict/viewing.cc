@@ -181,7 +181,7 @@ FragmentSet Viewing::render(const Part& part, std::span<const std::uint64_t> vie
 
 // Removes the views that it passes over from the set.
 void Viewing::pass_over(const Part& part, FragmentSet& set, ComputedPart& result) const {
-  EvenArea area(card_);
+  EvenArea area(card_, set.shape().edge);
   std::vector<std::uint32_t> even, others, sampled;
   for (std::uint32_t i = 0; i < set.size(); ++i)
     (area.add(i, set.image(i), {0, 0, set.shape().edge, set.shape().edge}) ? even : others)
