@@ -55,7 +55,8 @@ Annotations outlines_of_region(const std::filesystem::path& file, const Picture&
         all, [&](const Region& one) { return !picture.slice || !picture.slice->has(one.plane); });
   for (Region& one : all) {
     one.plane = {};
-    if (without_case(one.class_name) != "ignore*") one.class_name = kInsideRegion;
+    if (without_case(one.class_name.substr(0, one.class_name.find(':'))) != "ignore*")
+      one.class_name = kInsideRegion;
   }
   if (std::ranges::count(all, kInsideRegion, &Region::class_name) == 0)
     throw Error(Errc::bad_input,
