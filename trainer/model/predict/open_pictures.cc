@@ -14,6 +14,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/withdrawal_marks.h"
 #include "libfrag/fetch/kept_results.h"
 #include "libfrag/image/encode_tiff.h"
 #include "libfrag/image/formats/formats.h"
@@ -137,8 +138,13 @@ class FilePictures : public PictureSource {
     std::optional<ImageFile> file;
     std::vector<std::uint32_t> pages;
     std::vector<StackSlice> slices(1);
+    std::string mark;  // a dataset knows only the file that was joined or converted
     attempt("", [&] {
       prepared = prepare_file(entry, rules_.recipe, rules_.decoder);
+      if (prepared.folder) {
+        const FileReader made(prepared.path);
+        mark = " " + withdrawal_mark(sha256_of(made, 0, made.size()));
+      }
       file = ImageFile::from_path(prepared.path, rules_.decoder);
       if (named.channel_files.empty()) require_all_channels(*file);
       if (file->pages() > 1) slices = slices_of_stack(prepared.path, file->pages());
@@ -149,6 +155,7 @@ class FilePictures : public PictureSource {
       attempt(file->pages() > 1 ? "page " + std::to_string(page) + ": " : "",
               [&] { picture = picture_of_page(*file, entry, page, rules_); });
       if (!picture) continue;
+      picture->marks += mark;
       picture->slice = slices[page];
       picture->pages = pages.size();
       visit(*picture);
