@@ -3,6 +3,8 @@
 
 #include <sys/stat.h>
 
+#include <set>
+
 #include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
@@ -21,12 +23,18 @@ std::string key_of_parts(const Json& model, const PredictOptions& given) {
                  given.tile.value_or(-1), given.compute_all, given.default_pixel_size}));
 }
 
-// The folder of an image may decide its group.
+// The folder of an image may decide its group, and so may those of the other files that are named.
 std::string key_of_outputs(const PredictOptions& given, const std::vector<std::string>& places) {
   std::string folders;
+  std::set<std::string> of_files;
   for (const std::string& place : places) {
-    if (fs::is_directory(place)) folders += place + "\n";
+    if (fs::is_directory(place)) {
+      folders += place + "\n";
+    } else {
+      of_files.insert(fs::path(place).parent_path().string());
+    }
   }
+  for (const std::string& folder : of_files) folders += folder + "/*\n";
   return xxh3_128_hex(
       folders + fs::current_path().string() +
       json_text({given.group, given.shares, given.thumbnails, given.fragments_table.empty(),
