@@ -2,6 +2,7 @@
 //
 // A prediction by a classifier of fragments, of images or of groups.
 #include <algorithm>
+#include <cmath>
 #include <filesystem>
 #include <map>
 #include <utility>
@@ -33,6 +34,44 @@ void remark_on_tiles(const PicturePrediction& tiles, const ModelCard& card,
                              " lists their scores",
                          true});
   }
+}
+
+// As area_shares() counts them, so a blank tile that is left out adds no weight to its image.
+std::vector<std::uint64_t> pixels_by_class(const Picture& picture, const PicturePrediction& tiles) {
+  std::vector<std::uint64_t> pixels(tiles.mean.size());
+  for (std::size_t i = 0; i < picture.tiles.size(); ++i) {
+    const TileAddress tile = picture.tiling.locate(picture.tiles[i]);
+    if (tile.angle != picture.tiling.locate(picture.tiles.front()).angle) break;
+    const TileFrame own = own_part(picture, tile);
+    pixels[tiles.called[i]] += static_cast<std::uint64_t>(own.width * own.height);
+  }
+  return pixels;
+}
+
+// Each tile is resized like a training image. Only a card with views has the size of these.
+void compare_magnification(const ModelCard& card, const Picture& picture, std::int64_t tile,
+                           std::vector<PictureRemark>& remarks) {
+  constexpr double kUsualFactor = 1.3;
+  const double size = picture.footprint.value_or(Footprint()).micrometres_per_pixel;
+  if (!card.pixel_sizes || size <= 0) return;
+  const double trained = std::clamp(size, card.pixel_sizes->least, card.pixel_sizes->most);
+  const ViewPlan& plan = card.views;
+  const auto edge = static_cast<double>(plan.empty() ? tile : plan.most_edge),
+             least = static_cast<double>(plan.empty() ? tile : plan.least_edge),
+             shown = static_cast<double>(tile) * size / trained;
+  if (shown * kUsualFactor >= least && shown <= edge * kUsualFactor) return;
+  if (plan.empty()) {
+    remarks.push_back({"its pixel size is " + pixel_size_text(size) + ", but " +
+                           pixel_size_text(trained) + " in training, and it is not scaled; " +
+                           spelled("--tile") + " must show as much as a training image",
+                       true});
+    return;
+  }
+  remarks.push_back({{"other_scale",
+                      "its tiles have another magnification than the training images",
+                      {"for the same one, give {}",
+                       {{"tile", std::to_string(std::llround(edge * trained / size))}}}},
+                     true});
 }
 
 class ImagePrediction final : public PredictRun {
@@ -173,6 +212,7 @@ void ImagePrediction::remark_on_scope(const Picture& picture,
                             " px, which show as much as a training image",
                         {"to classify it as a whole, give {}", {{"tile", "0"}}}}});
   }
+  if (tile > 0 && options().tile) compare_magnification(card(), picture, tile, remarks);
   if (tile > 0 && card().recipe.value_or(Recipe()).contrast != Contrast::none)
     remarks.push_back(
         {"its contrast is corrected as a whole, but in training each tile had its own", true});
@@ -217,6 +257,7 @@ void ImagePrediction::add_details(const Predictor::Map& map, ImageOutcome& to) {
   }
   if (!options().shares && !wants_map()) return;
   to.prediction.shares = area_shares(picture, tiles, called_.size());
+  to.more.set("pixels", pixels_by_class(picture, tiles));
   if (wants_thumbnail()) to.prediction.thumbnail = thumbnail_of(picture, tiles, card());
   if (!wants_map()) return;
   const bool with_probabilities = options().probability_map;

@@ -42,10 +42,6 @@ MeasuredImage with_areas(const Picture& picture, const ImageOutcome& outcome) {
   MeasuredImage image = measured_image_of(picture);
   for (const std::uint64_t count : outcome.more.get<std::uint64_t>("pixels"))
     image.pixels.push_back(static_cast<double>(count));
-  if (!image.pixels.empty()) return image;
-  const double area = picture.region ? static_cast<double>(picture.region->areas()[0])
-                                     : static_cast<double>(image.width * image.height);
-  for (const double share : outcome.prediction.shares) image.pixels.push_back(share * area);
   return image;
 }
 
