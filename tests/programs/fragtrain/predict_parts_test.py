@@ -143,6 +143,29 @@ def check_shared_folder():
     assert "added 0" in run(f"{line} new/1.png --part 1/1")
 
 
+def check_groups_of_files():
+    """They are sought below the folder that all named files share."""
+    for name in "x/p/a.png", "x/p/b.png", "y/p/c.png":
+        Path(name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy("new/1.png", name)
+    line = "fragtrain predict mapper -o out/a.csv --threads 1 --group ([^/]+)/ x/p/a.png x/p/b.png"
+    kill_when(line, has_row("a.png"))
+    run(f"{line} y/p/c.png")
+    assert b"x/p/a.png,x," in outputs()["a.csv"]
+
+
+def check_withdrawal_of_channels():
+    """The dataset has joined the files, and has other pixels than the prediction."""
+    os.makedirs("dyes/cases")
+    for number, name in enumerate(("a_w1", "a_w2", "b_w1", "b_w2")):
+        Image.open("new/1.png").rotate(50 + number).save(f"dyes/cases/{name}.png")
+    run("frag cut dyes dyes.frag --tile 32 --angles 0 --split test --channel-files _w1,_w2")
+    run("fragtrain predict mapper dyes -o d.csv --channel-files _w1,_w2 --channels 1 --part 1/1")
+    before = len(os.listdir("d.partial"))
+    run("frag withdraw dyes.frag --image cases/a_w1.png")
+    assert len(os.listdir("d.partial")) < before
+
+
 def check_withdrawal(grid):
     shutil.copytree("new", "lab/cases")
     run("frag cut lab lab.frag --tile 32 --angles 0 --split test")
@@ -177,6 +200,8 @@ def main():
                 assert outputs() == expected[kind], (kind, way)
         check_nothing_stale(expected["filters"])
         check_shared_folder()
+        check_groups_of_files()
+        check_withdrawal_of_channels()
         grid.open()
         with PipWorker("pip") as worker:
             for kind in "fragments", "views", "network":

@@ -103,6 +103,60 @@ def check_glass():
     assert passed["passed_over"] > 0.3
 
 
+def check_dust():
+    """It is darker than the faint class, and the model rightly takes it for glass."""
+    random = np.random.default_rng(1)
+
+    def scene(mask, dust):
+        pixels = random.normal(np.array([220, 212, 60])[mask], 1)
+        for y, x in dust:
+            pixels[y : y + 4, x : x + 4] = 208
+        return np.uint8(pixels)
+
+    dust = [(y, x) for y in range(260, 390, 24) for x in range(8, 390, 24)]
+    for number in range(3):
+        mask = np.zeros((400, 400), np.uint8)
+        mask[:60, : 60 + number], mask[20:120, 120:220], mask[130:230, 10:100] = 2, 1, 1
+        for folder, pixels in ("images", scene(mask, dust)), ("masks", mask):
+            Path("dusty", folder).mkdir(parents=True, exist_ok=True)
+            Image.fromarray(pixels).save(f"dusty/{folder}/{number}.png")
+    run("fragtrain auto dusty -o faint --from-scratch --values glass=0,pale=1,dark=2 --threads 1")
+    mask = np.zeros((1030, 4200), np.uint8)
+    mask[600:900, 2100:2500] = 1
+    write_slide("dust.tif", scene(mask, [(100, 2800)]), 1)
+    line = "faint dust.tif --region 1536,0,1536,1024"
+    (passed,), (computed,) = (predict(f"{line} {more}") for more in ("", "--compute-all"))
+    assert passed["pixels"] == computed["pixels"] and passed["pixels"]["pale"] > 10000, passed
+    assert passed["passed_over"] > 0.3
+
+
+def check_whole_images():
+    """Such a model scales nothing, so the size of a tile decides its magnification."""
+    run("frag cut tiles whole.frag --fit whole --angles 0 --split 50/25/25")
+    run("fragtrain fit whole.frag --epochs 1 --input 32 --threads 1 -o plain")
+    run("fragtrain auto whole.frag -o viewer --from encoder --threads 1")
+    write_slide("fine.tif", tifffile.imread("sized.tif")[:512, :512], 0.25)
+    for words, said in (
+        ("plain fine.tif --tile 64", "it is not scaled"),
+        ("viewer fine.tif --tile 64", "for the same one, give --tile 256"),
+    ):
+        assert said in run(f"fragtrain predict {words} --json"), words
+    for words in "viewer fine.tif --tile 256", "tiler fine.tif --tile 64":
+        assert "magnification" not in run(f"fragtrain predict {words} --json"), words
+
+
+def check_blank_tiles():
+    """A study pools images by these areas."""
+    run("frag cut tiles rough.frag --tile 32 --angles 0 --min-detail 0.5 --split 50/25/25")
+    run("fragtrain fit rough.frag --epochs 1 --input 32 --threads 1 -o rough")
+    pixels = np.full((128, 512), 220, np.uint8)
+    pixels[:, :128] = tifffile.imread("sized.tif")[:128, :128]
+    write_slide("quarter.tif", pixels, 1)
+    predict("rough quarter.tif --shares --result quarter")
+    (image,) = json.loads(Path("quarter/result.json").read_text())["images"]
+    assert 128 * 128 <= sum(image["pixels"]) <= 128 * 160, image
+
+
 def check_tiles():
     """A tile gets the answer that it gets as a file."""
     files = "tiles/glass/0.tif", "tiles/tissue/1.tif"
@@ -122,7 +176,8 @@ def check_regions():
     steel = np.array(Image.open("steel/images/0.png"))
     os.mkdir("new")
     Image.fromarray(np.tile(steel, (1, 9))).save("new/a.png")
-    write_boxes("new/a.geojson", ("", 500, 20, 700, 80), ("Ignore*", 600, 0, 800, 96))
+    ignored = ("Ignore*", 600, 0, 650, 96), ("Ignore*: Fold", 650, 0, 800, 96)
+    write_boxes("new/a.geojson", ("", 500, 20, 700, 80), *ignored)
     (whole,) = predict("mapper new --map whole --crop top=7")
     expected = np.array(Image.open(whole["labels"]))[13:73, 500:600]
     for number, region in enumerate(("500,20,100,60", "new/a.geojson", "{dir}/{stem}.geojson")):
@@ -181,6 +236,9 @@ def main():
         check_plans()
         check_one_slide()
         check_glass()
+        check_dust()
+        check_whole_images()
+        check_blank_tiles()
         check_tiles()
         check_regions()
         check_reading()
