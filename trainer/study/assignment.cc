@@ -204,11 +204,18 @@ class Assignment {
     image.specimen = levels_ > 0 ? folders.back() : found_by(of_specimen_, "--specimen", image);
     image.condition =
         levels_ > 1 ? folders[folders.size() - 2] : found_by(of_condition_, "--condition", image);
-    if (table_) table_->assign(image, file_of(image));
+    const std::string file = file_of(image);
+    if (table_) table_->assign(image, file);
+    if (specimens_of_files_.try_emplace(file, image.specimen).first->second != image.specimen)
+      divided_file_ = file;
   }
 
   void tell_assumptions() const {
     if (table_) table_->warn_of_unused_rows();
+    if (!divided_file_.empty())
+      tell_warning("the pages of one file, such as " + divided_file_ +
+                   ", count as different specimens; if they show one, change " +
+                   spelled("--specimen"));
     if (!knows_specimens_) {
       tell_warning({"no_specimens",
                     "nothing says which images show one specimen, so all count as one",
@@ -257,6 +264,8 @@ class Assignment {
   std::optional<DesignTable> table_;
   std::size_t levels_ = 0;  // of the folders above an image that name anything
   bool knows_specimens_ = false;
+  std::map<std::string, std::string> specimens_of_files_;
+  std::string divided_file_;
 };
 
 }  // namespace

@@ -107,9 +107,15 @@ class StudyCounting {
                                    "; rename " + workbook.string() + " to that, or move it away");
     if (!exists(table_)) return;
     PointRecord earlier = read_point_record(table_);
-    earlier.classes = record_.classes;  // another model may have measured the same images since
+    // Another model may have measured the same images since.
+    const bool has_same_classes = std::ranges::is_permutation(earlier.classes, record_.classes);
+    if (has_same_classes) earlier.classes = record_.classes;
     named_ = read_point_table(read_file(table_, kMostPointBytes), table_, earlier);
     if (named_.points.empty() && study_.options.points > 0) return;
+    if (!named_.points.empty() && !has_same_classes)
+      throw Error(Errc::bad_input, "the points of this study were named with the classes " +
+                                       join(earlier.classes, ", ") + ", but this model has " +
+                                       join(record_.classes, ", ") + "; begin a new study");
     warn_of_unused(
         {{"--seed", record_.seed != StudyOptions().seed && record_.seed != earlier.seed}},
         "a count keeps the seed with which it began");
@@ -172,11 +178,12 @@ class StudyCounting {
       ++study_.count.named;
     }
     if (study_.count.named < named_.points.size())
-      tell_note({"unused_points",
-                 "the images or their specimens have changed, so only " +
-                     format_count(study_.count.named) + " of " +
-                     count_of(named_.points.size(), "named point") + " count",
-                 {"to use more of them, draw further ones with {}", {{"points"}}}});
+      (2 * study_.count.named < named_.points.size() ? tell_warning : tell_note)(
+          {"unused_points",
+           "the images or their specimens have changed, so only " +
+               format_count(study_.count.named) + " of " +
+               count_of(named_.points.size(), "named point") + " count",
+           {"to use more of them, draw further ones with {}", {{"points"}}}});
   }
 
   // At any moment, the record has all rows of the table.

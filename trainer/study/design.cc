@@ -75,8 +75,12 @@ std::vector<StudyImage> images_of_results(Study& study) {
       images.push_back({std::move(image), i});
   }
   for (const std::string& name : study.options.exclude) {
+    const auto has_full_name = [&](const StudyImage& one) {
+      return name == study.options.names[one.result] + "/" + one.name;
+    };
+    const bool is_full = std::ranges::any_of(images, has_full_name);
     const auto is_meant = [&](const StudyImage& one) {
-      return name == one.name || name == study.options.names[one.result] + "/" + one.name;
+      return is_full ? has_full_name(one) : name == one.name;
     };
     if (const auto count = std::ranges::count_if(images, is_meant); count != 1)
       throw Error(Errc::usage, spelled("--exclude") + ": " + std::to_string(count) +
@@ -88,6 +92,23 @@ std::vector<StudyImage> images_of_results(Study& study) {
     throw Error(Errc::bad_input,
                 "these results have no measured image; see what their predictions have left out");
   return images;
+}
+
+// An image that counts through its copy is not left out, and two excluded copies are one image.
+void drop_excluded_copies(std::vector<StudyImage>& images, const StudyOptions& options) {
+  std::map<std::array<std::string, 3>, std::string> copies;  // those that count
+  for (const StudyImage& one : images) {
+    if (one.left_out.empty())
+      copies[{one.condition, one.specimen, one.key}] = options.names[one.result] + "/" + one.name;
+  }
+  std::erase_if(images, [&](const StudyImage& one) {
+    if (one.left_out.empty() || one.key.empty()) return false;
+    const auto [copy, is_new] = copies.try_emplace({one.condition, one.specimen, one.key});
+    if (!copy->second.empty())
+      tell_warning("an excluded image still counts through its copy " + copy->second +
+                   "; if it is spoiled, leave out the copy too, with " + spelled("--exclude"));
+    return !is_new;
+  });
 }
 
 // Of an image that a specimen has twice, the later measurement stays.
@@ -224,16 +245,17 @@ void compare_tallies(const Study& study, std::size_t ImageTally::*count, const s
   }
 }
 
+// Enlarging an image to the model's scale gives it no finer details.
 void compare_pixel_sizes(const Study& study) {
   constexpr double kNoticeableRatio = 1.2;
-  const std::vector<double> all = study.pixel_sizes();
+  const std::vector<double> all = study.pixel_sizes(nullptr, true);
   if (all.front() <= 0 && all.back() > 0)
     return tell_warning({"no_pixel_size",
                          "only some images have a pixel size, so no sizes are measured, and a "
                          "specimen that lacks one is pooled by pixels",
                          {"measure those images again with {}", {{"default-pixel-size"}}}});
   for (const Condition& condition : study.conditions) {
-    const std::vector<double> own = study.pixel_sizes(&condition);
+    const std::vector<double> own = study.pixel_sizes(&condition, true);
     if (!own.empty() && (own.front() > kNoticeableRatio * all.front() ||
                          kNoticeableRatio * own.back() < all.back()))
       return tell_warning({"unequal_conditions",
@@ -249,6 +271,7 @@ Study design_study(StudyOptions options) {
   join_results(study);
   std::vector<StudyImage> images = images_of_results(study);
   assign_specimens(images, study.options);
+  drop_excluded_copies(images, study.options);
   drop_repeated(images);
   sort_into_conditions(study, std::move(images));
   if (study.pixel_sizes().empty())

@@ -16,12 +16,13 @@ StudyEstimate within_limits(StudyEstimate estimate, double least, double most) {
 
 }  // namespace
 
-std::vector<double> Study::pixel_sizes(const Condition* only) const {
+std::vector<double> Study::pixel_sizes(const Condition* only, bool unenlarged) const {
   std::set<double> sizes;
   for (const Condition& condition : only != nullptr ? std::span(only, 1) : conditions) {
     for (const Specimen& specimen : condition.specimens) {
       for (const StudyImage& image : specimen.members) {
-        if (image.left_out.empty()) sizes.insert(image.place.micrometres_per_pixel);
+        const double factor = unenlarged ? std::min(1.0, image.place.pixel_width) : 1;
+        if (image.left_out.empty()) sizes.insert(image.place.micrometres_per_pixel / factor);
       }
     }
   }

@@ -89,7 +89,7 @@ struct Study {
   bool has_maps() const { return model().unit == "pixel"; }
   CountedClasses counted() const { return {model().classes, options.leave_out}; }
   // Of the measured images of one condition, or of all; ascending, each once, and 0 for unknown.
-  std::vector<double> pixel_sizes(const Condition* only = nullptr) const;
+  std::vector<double> pixel_sizes(const Condition* only = nullptr, bool unenlarged = false) const;
 
   StudyEstimate mean(const Condition& condition, std::size_t measure) const;
   struct Comparison {

@@ -119,7 +119,9 @@ def check_designs():
     lines = [f"{one.parent},{one.parts[0]}\n" for one in names]
     Path("ingots.csv").write_text("specimen,condition\n" + "".join(lines))
     shutil.copytree("july", "again")
-    assert study("again --exclude again/cast/001/cast1-1.tif")["conditions"][1]["images"] == 4
+    made = study("again --exclude again/cast/001/cast1-1.tif")
+    assert made["conditions"] == expected
+    assert any("its copy july/cast/001/cast1-1.tif" in one for one in made["warnings"])
     for options in (
         r"--specimen /(\d+)/ --condition ^(\w+)",
         "--table images.csv --columns specimen=Ingot",
@@ -130,6 +132,26 @@ def check_designs():
     assert (
         sum(row["left_out"] for row in study("--exclude july/cast/001/cast1-1.tif")["images"]) == 2
     )
+
+
+def warnings_after(change, options=""):
+    shutil.copytree("july", "changed", dirs_exist_ok=True)
+    record = json.loads(Path("july/result.json").read_text())
+    change(record["images"])
+    Path("changed/result.json").write_text(json.dumps(record))
+    return str(json.loads(run(f"study changed -o study --json {options}"))["warnings"])
+
+
+def check_confounders():
+    def enlarge_aged(images):
+        images[0]["place"][2:] = 0.5, 0.5
+
+    def stack(images):
+        for page, image in enumerate(images):
+            image["image"] = f"stack.tif#{page}"
+
+    assert "differ in the pixel sizes" in warnings_after(enlarge_aged)
+    assert "pages of one file" in warnings_after(stack, "--specimen ([^/]+)$")
 
 
 def name_points():
@@ -164,6 +186,10 @@ def check_count():
     assert f"{made.count['named']} random points" in made.methods
     finer = libfrag.study(["march", "july"], "counted", margin=1)
     assert 3.8 < finer.count["needed"] / made.count["needed"] < 4.2
+    record = json.loads(Path("counted/points.answers.json").read_text())
+    record["classes"].append("pore")
+    Path("counted/points.answers.json").write_text(json.dumps(record))
+    assert "begin a new study" in run("study march july -o counted", 3)
 
 
 def check_classes_of_images():
@@ -228,6 +254,7 @@ def main():
         check_regions(mapped)
         check_figures(mapped)
         check_designs()
+        check_confounders()
         check_count()
         check_classes_of_images()
         check_refusals()
