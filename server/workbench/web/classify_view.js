@@ -30,6 +30,7 @@ import {
 import { ask_for_regions } from "./regions.js";
 import {
   chosen_options,
+  has_old_scale,
   scale_for,
   scale_of_folder,
   show_options,
@@ -74,7 +75,9 @@ const classify = ({ regions = {}, ...images }) =>
 
 // With the options of that result, as far as they suit the model. `begun` is as in start_task().
 export async function measure_again(result, model, begun) {
-  const { name, regions, reading, pixel_size, default_pixel_size, compute_all } = result;
+  const { name, regions, reading, folder, compute_all } = result;
+  const scale = has_old_scale(result) ? scale_for({ folder, pixel_size: 0 }) : result;
+  const { pixel_size, default_pixel_size } = scale;
   const { classes } = await get_json(`v1/models/${model.number}`);
   const tile = model.unit === "image" ? result.tile : undefined;
   const leave_out = result.leave_out?.filter((one) => classes.includes(one));

@@ -74,6 +74,16 @@ export function scale_for({ folder, pixel_size = chosen_options().pixel_size }) 
     : { pixel_size, default_pixel_size: settings.recipe.pixel_size };
 }
 
+// The size that a person has typed for a result, or 0. Any other was the project's at that time.
+const typed_scale = (made) =>
+  made && (!made.has_project_scale || made.default_pixel_size) ? (made.pixel_size ?? 0) : 0;
+
+// If so, the project's scale has been corrected since.
+export function has_old_scale(made) {
+  const used = made.pixel_size || made.default_pixel_size || 0;
+  return !typed_scale(made) && used !== (project.settings.recipe.pixel_size ?? 0);
+}
+
 function show_again() {
   const { model } = project;
   if (!result) return;
@@ -102,8 +112,7 @@ export function show_options(shown) {
     ? `The project's ${scale_text(usual)} hold for its own images, and for new files that state ` +
       "no size. A size that you type here holds for every file."
     : "";
-  const was_typed = result && (!result.has_project_scale || result.default_pixel_size);
-  const pixel_size = was_typed ? result.pixel_size : 0;
+  const pixel_size = typed_scale(result);
   const now = JSON.stringify([result?.number, result?.when, pixel_size]);
   const { leave_out = [] } = now === origin ? chosen_options() : (result ?? {});
   if (now !== origin) [$("new-pixel-size").value, is_typed] = [pixel_size || "", false];

@@ -19,6 +19,7 @@ import {
   tell,
   work_file,
 } from "./project.js";
+import { has_old_scale } from "./result_options.js";
 import {
   design_by_table,
   lack_of_design,
@@ -133,7 +134,7 @@ function line_of_result(result) {
   const is_joined = others.length < draft.results.length;
   const text = `${result.number}: ${name_of_result(result)}, ${count_of(result.images, "image")}`;
   const line = tick(text, is_joined, (joins) => (joins ? join(result) : (draft.results = others)));
-  if (fits(result)) return [line];
+  if (fits(result) && !(is_joined && has_old_scale(result))) return [line];
   const has_successor = (one) =>
     is_repeat(one, result) && (fits(one) || one.number > result.number);
   if (!is_joined && project.results.some(has_successor)) return [];
@@ -143,7 +144,8 @@ function line_of_result(result) {
   const again = () => attempt(() => measure_again(result, model, begun));
   const maker = result.suits_studies ? "Another model" : "An earlier version of libfrag";
   const way = model ? button({}, again, "Measure again") : "Choose a model that still exists.";
-  return [line, make("p", {}, `${maker} has measured these. `, way)];
+  const why = fits(result) ? "The project's scale has changed." : `${maker} has measured these.`;
+  return [line, make("p", {}, `${why} `, way)];
 }
 
 function show_list() {
@@ -161,10 +163,13 @@ function assigned_images() {
   if (!is_current()) return preview(draft.from, images);
   const rows = new Map(found.images.map((row) => [`${row.result}\n${row.image}`, row]));
   return images.map((one) => {
-    const { specimen, condition } = rows.get(`${one.result.name}\n${one.image}`) ?? {};
+    const row = rows.get(`${one.result.name}\n${one.image}`);
+    const { specimen, condition } = row ?? { specimen: "(repeated or left out: not counted)" };
     return { ...one, specimen, condition };
   });
 }
+
+const left_out_classes = () => [...new Set(records.flatMap((one) => one.leave_out))];
 
 function show_comparison(assigned) {
   const is_read = found && is_same(stored().from, draft.from);
@@ -174,7 +179,8 @@ function show_comparison(assigned) {
     option("", "None: each with each"),
     ...[...names].map((name) => option(name)),
   );
-  const { classes = [], leave_out: usual = [], unit } = records[0] ?? {};
+  const { classes = [], unit } = records[0] ?? {};
+  const usual = left_out_classes();
   const out = draft.leave_out?.length ? draft.leave_out : usual;
   const take = (name) => (counts) =>
     (draft.leave_out = counts ? out.filter((one) => one !== name) : [...out, name]);
@@ -201,6 +207,11 @@ function show() {
   const later = project.results.filter((one) => one.number > newest).map(name_of_result);
   $("study-later").textContent = later.length
     ? `Later results are not in this study until you add them on the left: ${later.join(", ")}.`
+    : "";
+  const outdated = draft.results.map(result_of).filter(has_old_scale).map(name_of_result);
+  $("study-scales").textContent = outdated.length
+    ? `The project's scale has changed since these were measured: ${outdated.join(", ")}. If the ` +
+      "earlier scale was wrong for them, press Measure again on the left."
     : "";
   const reviewed = images.filter((one) => one.is_overruled).length;
   $("study-reviews").textContent = reviewed
@@ -248,6 +259,10 @@ async function load() {
     result.exclude = (result.exclude ?? []).filter((name) => own.some((one) => one.image === name));
     return own.map((row) => ({ ...row, result }));
   });
+  // The command asks for the study's own classes if its results differ in them.
+  const out = left_out_classes();
+  if (!draft.leave_out?.length && records.some((one) => one.leave_out.length < out.length))
+    draft.leave_out = out;
   if (!Object.keys(draft.from).length) draft.from = usual_design(images);
   show();
 }

@@ -136,6 +136,21 @@ def use_names_and_a_table(page):
     assert sorted(page.each("#study-specimens td:not(:first-child)")) == before
 
 
+def change_classes_and_scale(page, own, work):
+    """Only one result leaves a class out, and the project's scale is corrected."""
+    record = work / "results/2/result/result.json"
+    record.write_text(json.dumps(json.loads(record.read_text()) | {"leave_out": ["dark"]}))
+    settings = own.ask("/v1/project")["settings"]
+    own.ask("/v1/settings", settings | {"recipe": settings["recipe"] | {"pixel_size": 0.25}})
+    page.tab.load()
+    page.wait_for("#study-counted input:not(:checked)")
+    evaluate(page)
+    assert "july, march" in page.text("#study-scales")
+    page.click("#study-results > :last-child button")
+    page.wait_for("#study-results", "4: march")
+    assert own.ask("/v1/project")["results"][-1]["default_pixel_size"] == 0.25
+
+
 def check_report_of_single_count(own):
     for point in range(1, 4):
         own.ask("/v1/results/2/points", {"point": point, "class": "dark"})
@@ -166,6 +181,7 @@ def main(lab):
         count(page, own)
         compare_with_command(page, work)
         use_names_and_a_table(page)
+        change_classes_and_scale(page, own, work)
         page.close()
     check_report_of_single_count(own)
     check_removals(own, work)
