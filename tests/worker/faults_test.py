@@ -20,6 +20,7 @@ FAULTS = {
     "numpy": ("Numpy is not available; install the worker again", False, 7),
     "numpy in a task": (OF_MACHINE, True, 1),
     "job": (OF_OTHERS, True, 1),
+    "gpu that is named, and too small": (OF_OTHERS, True, 1),
 }
 
 
@@ -35,7 +36,8 @@ def submit():
 def check_blame():
     for number, (fault, (words, joins, status)) in enumerate(FAULTS.items()):
         plant(fault)
-        with PipWorker(f"bad{number}", "--invitation desks.json --once", PATH) as worker:
+        options = f"--invitation desks.json --once --device {'cuda' if 'gpu' in fault else 'auto'}"
+        with PipWorker(f"bad{number}", options, PATH) as worker:
             assert worker.says(words).process.wait() == status, fault
             assert ("joined" in worker.log.read_text()) == joins, fault
 
@@ -49,7 +51,8 @@ def check_recovery():
         plant("gpu crashes, then a crowd")
         submit()
         worker.says("status 11")
-        worker.says("its GPU has failed").says(OF_OTHERS).says("resting while other programs")
+        worker.says("its GPU has failed").says("resting while other programs")
+        assert OF_OTHERS in worker.log.read_text()  # it may overtake the lines of the parent
         until(lambda: state_of("desk") == "resting", "its rest")
         assert not worker.computing()
         plant("")

@@ -44,6 +44,7 @@ class Worker:
     def __init__(self, options: Options, remark: str = "") -> None:
         invitation = options.read_invitation()
         self._device, self.device_name = choose_device(options.device, options.threads)
+        self._can_fall_back = options.device == "auto" and not self.device_name.startswith("cpu")
         self.device_name += remark
         self.threads: int = torch.get_num_threads() if self._device.type == "cpu" else 1
         self.before_step: Callable[[], None] = lambda: None
@@ -86,12 +87,15 @@ class Worker:
             self._aggregator.give_up(task, failure)
 
     def is_to_blame(self, error: Exception) -> bool:
-        """Whether an error that is none of ours comes from this machine, and not from the job."""
+        """Whether an error that is none of ours comes from this machine, and not from the job.
+
+        A job that all machines blame on themselves blocks the queue. So a lack of memory counts
+        against the job, unless the processor can try it next.
+        """
         return (
-            not self.device_name.startswith("cpu")
-            or isinstance(error, (ImportError, MemoryError, NotImplementedError, OSError))
-            or "DefaultCPUAllocator" in str(error)  # torch has no MemoryError
-            or bool(fault_of("cpu"))
+            self._can_fall_back
+            or isinstance(error, (ImportError, OSError))
+            or bool(fault_of(str(self._device)))
         )
 
     def _do(self, task: Task) -> None:

@@ -32,14 +32,14 @@ def plant_in_tasks():
     def choose_device(wanted, threads):
         nonlocal has_gpu
         device, name = choose("cpu", threads)
-        has_gpu = wanted == "auto" and fault().startswith("gpu")
+        has_gpu = wanted != "cpu" and fault().startswith("gpu")
         return device, "cuda (simulated)" if has_gpu else name
 
     def fetch_weights(*arguments):
         if has_gpu and "crashes" in fault():
             os._exit(11)
         if has_gpu or fault() == "job":
-            raise RuntimeError("planted")
+            raise MemoryError("planted")
         if fault() == "numpy in a task":
             torch.from_numpy = no_numpy
         return fetch(*arguments)
