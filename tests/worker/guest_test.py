@@ -174,6 +174,7 @@ def check_battery():
 
 def check_login():
     shutil.copy("desks.json", "sent.json")
+    os.makedirs("config/fragworker", 0o755)
     said = fragworker(f"--invitation sent.json --hours {NOT_TODAY} --name night --start-at-login")
     os.remove("sent.json")
     folder = said.partition("its log are in ")[2].split()[0]

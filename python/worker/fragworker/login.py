@@ -74,6 +74,7 @@ def add(words: list[str], invitation: Path) -> str:
     """Saves that command line with its variables, and returns where the system finds the worker."""
     folder = usual_folder()
     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    folder.chmod(0o700)  # it may have existed, and gets tokens and the password of a proxy
     copy = folder / "invitation.json"
     _write(copy, invitation.read_bytes())
     _write(folder / "variables.json", json.dumps(variables.of_worker()).encode())
