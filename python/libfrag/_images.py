@@ -36,6 +36,9 @@ def listed_images(images: object, channel_axis: int | None) -> tuple[list[Any], 
         if batch.ndim != 4 and (batch.ndim != 3 or channel_axis is not None):
             axes = "(images, height, width) without channel_axis, or a fourth axis of channels"
             raise _refusal("the batch", f"has the shape {batch.shape}; give {axes}")
+        if _has_channels_last(batch):
+            advice = "if it is several grey images, give list(array)"
+            raise _refusal("the batch", f"has the shape {batch.shape} of one image; {advice}")
         if channel_axis == 0:
             raise _refusal("the batch", "has its images on axis 0; give channel_axis=1 or -1")
         return list(batch), channel_axis - 1 if channel_axis and channel_axis > 0 else channel_axis
@@ -71,6 +74,10 @@ def _refusal(name: str, problem: str) -> Error:
     return Error(f"{name} {problem}", "usage")
 
 
+def _has_channels_last(array: npt.NDArray[Any]) -> bool:
+    return array.ndim == 3 and array.shape[2] <= MOST_CHANNELS < min(array.shape[:2])
+
+
 def _channels_last(array: npt.NDArray[Any], name: str, axis: int | None) -> npt.NDArray[Any]:
     if array.ndim == 2:
         return array[:, :, None]
@@ -79,7 +86,7 @@ def _channels_last(array: npt.NDArray[Any], name: str, axis: int | None) -> npt.
     if array.ndim != 3:
         raise _refusal(name, f"{shape}, but an image has two or three axes; {several}")
     if axis is None:
-        if array.shape[2] <= MOST_CHANNELS < min(array.shape[:2]):
+        if _has_channels_last(array):
             return array
         advice = f"give the axis of its channels, as in channel_axis=0, or {several}"
         raise _refusal(name, f"{shape}, which can be read in several ways; {advice}")

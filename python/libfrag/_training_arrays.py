@@ -66,14 +66,19 @@ class LabelledArrays:
     def for_model(self, values: Mapping[str, Value]) -> LabelledArrays:
         """The same with the names of a model's classes, which have these values."""
         labels, named = self._labels(), self
+        strange: set[str] = set()
         if self.classes is None and _are_masks(labels):
             numbers = {name: one for name, one in values.items() if isinstance(one, int)}
             named = replace(self, classes=numbers or None)
         elif self.classes is None:
             names = {value: name for name, value in values.items()}
             named = replace(self, labels=[names.get(_value(one), one) for one in labels])
-        if strange := set(named.values()) - set(values):
-            problem = f"the label {min(strange)} is none of the model's classes {list(values)}"
+            # If some numbers stand for classes, no other may pass as the name of one.
+            given = {one for one in map(_value, labels) if not isinstance(one, str)}
+            strange = set(map(str, given - set(names))) if given & set(names) else strange
+        if strange := strange or set(named.values()) - set(values):
+            known = list(values.values())
+            problem = f"the label {min(strange)} is none of the model's classes {known}"
             raise Error(f"{problem}; if labels are numbers, name them with classes", "usage")
         return named
 

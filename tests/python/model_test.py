@@ -96,6 +96,7 @@ class WithModels(unittest.TestCase):
         self.assertIn("channel_axis", self.refusal(predict, rgb[:3, :3]))
         self.assertIn("channel_axis=1", self.refusal(predict, planes[None], channel_axis=0))
         self.assertIn("(images, height", self.refusal(predict, rgb[:, :, 0], batch=True))
+        self.assertIn("of one image", self.refusal(predict, rgb, batch=True))
         self.assertIn("list(array)", self.refusal(predict, TISSUE[:40, :40, 0][None].repeat(20, 0)))
         for other in floats, rgb.astype(np.int64), rgb > 100:
             self.assertIn("value_range", self.refusal(predict, other))
@@ -308,6 +309,11 @@ model.predict(image, maps=False, output="orphan.csv")"""
             (files[:2], files[2:4], "takes no masks"),
         ]:
             self.assertIn(said, self.refusal(libfrag.auto, images, "other", labels=labels))
+
+    def test_numbers_are_not_partly_values_and_partly_names(self):
+        arrays = LabelledArrays([stripes(0, 0)] * 3, [1, 2, 3], None, None, None, None, None)
+        self.assertIn("label 3 is none", self.refusal(arrays.for_model, {"1": 0, "2": 1, "3": 2}))
+        self.assertEqual(arrays.for_model({name: name for name in "123"}).labels, [1, 2, 3])
 
     def test_the_values_of_classes_belong_to_their_weights(self):
         weights = Path("replaced.safetensors")
