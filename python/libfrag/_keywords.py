@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Written by scripts/write_reference.py from the code. Do not edit.
-"""The keywords that functions pass on to `fragtrain`, so that type checkers find misspelt ones."""
+"""The keywords that functions pass on, so that type checkers find misspelt ones."""
 
 import typing
 
@@ -69,6 +69,43 @@ class AutoOptions(typing.TypedDict, total=False):
     values: object
     verbose: object
     warm_start: object
+
+
+class CutOptions(typing.TypedDict, total=False):
+    anchor: object
+    angles: object
+    background: object
+    bits: object
+    blank: object
+    channel_files: object
+    channels: object
+    columns: object
+    contrast: object
+    crop: object
+    dyes: object
+    exclude: object
+    expression: object
+    field: object
+    fit: object
+    group: object
+    labels: object
+    level: object
+    links: object
+    micrometres_per_pixel: object
+    min_detail: object
+    min_foreground: object
+    min_share: object
+    overlap: object
+    page: object
+    pixel_size: object
+    range: object
+    resize: object
+    rest: object
+    seed: object
+    split: object
+    stride: object
+    tile: object
+    values: object
 
 
 class EmbedOptions(typing.TypedDict, total=False):

@@ -8,16 +8,31 @@ import multiprocessing.context
 import operator
 import os
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from typing import Any, TypedDict
 
 import numpy as np
 
 from . import _native
+from ._keywords import Unpack
 
 
 Path = str | os.PathLike[str]
 
 UNLABELLED = 255  # the value of a mask's pixels that have no class
+
+
+class SampleOptions(TypedDict, total=False):
+    fold: int
+    holdout: float
+    holdout_round: int
+    keep: float
+    part: int
+    parts: int
+    policy: str
+    repeats: bool
+    round: int
+    side: str
+    weights: object
 
 
 def _texts(places: Path | Sequence[Path]) -> list[str]:
@@ -79,7 +94,7 @@ class Dataset:
         transform: Callable[..., Any] | None = None,
         dataset_id: str = "",
         cache_bytes: int = 1 << 30,
-        **sample: Any,
+        **sample: Unpack[SampleOptions],
     ):
         if not 0 <= rank < ranks:
             raise ValueError(f"rank {rank} is not in 0 to {ranks - 1}")

@@ -5,17 +5,18 @@ from __future__ import annotations
 import math
 import os
 import warnings
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
 from . import _fragtrain, _native
+from ._keywords import CutOptions, Unpack
 from .dataset import Path
 from .events import Event
 from .model import Model
 
 
-def _keys(recipe: dict[str, Any]) -> list[tuple[str, str]]:
+def _keys(recipe: Mapping[str, object]) -> list[tuple[str, str]]:
     """The keys of a recipe as texts, as on the command line."""
     return [(key, _fragtrain.text(value)) for key, value in recipe.items()]
 
@@ -47,7 +48,7 @@ class Cut:
     notes: list[str]  # possible mistakes
 
 
-def plan(images: Path, *, recipe: Path = "", **keys: Any) -> Plan:
+def plan(images: Path, *, recipe: Path = "", **keys: Unpack[CutOptions]) -> Plan:
     """Predicts what cut() will make of a folder of images."""
     return Plan(**_native.plan(images, recipe, _keys(keys)))
 
@@ -62,7 +63,7 @@ def cut(
     on_bad_image: str = "skip",
     on_existing: str = "add",
     anonymous: bool = False,
-    **keys: Any,
+    **keys: Unpack[CutOptions],
 ) -> Cut:
     """Makes a dataset of a folder of images, in which each subfolder is a class.
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The type hints of the keywords that Python passes on to fragtrain, from its options."""
+"""The type hints of the keywords that Python passes on, from the options of the commands."""
 
 import ast
 
@@ -11,7 +11,7 @@ FILE = ROOT / "python/libfrag/_keywords.py"
 OPENING = '''\
 # SPDX-License-Identifier: Apache-2.0
 # Written by scripts/write_reference.py from the code. Do not edit.
-"""The keywords that functions pass on to `fragtrain`, so that type checkers find misspelt ones."""
+"""The keywords that functions pass on, so that type checkers find misspelt ones."""
 
 import typing
 
@@ -23,13 +23,14 @@ else:
 OF_MODEL = "device precision threads"
 # The module and the command of each function, and the options that it does not pass on.
 FUNCTIONS = {
-    "auto": ("automatic", "auto", "dry_run output"),
-    "embed": ("features", "embed", "features"),
-    "evaluate": ("model", "eval", OF_MODEL),
-    "export": ("model", "export", "output"),
-    "predict": ("model", "predict", f"{OF_MODEL} map skip_bad"),
-    "report": ("model", "report", f"{OF_MODEL} output"),
-    "submit": ("job", "submit", ""),
+    "auto": ("automatic", "fragtrain auto", "dry_run output"),
+    "cut": ("operations", "frag cut", ""),
+    "embed": ("features", "fragtrain embed", "features"),
+    "evaluate": ("model", "fragtrain eval", OF_MODEL),
+    "export": ("model", "fragtrain export", "output"),
+    "predict": ("model", "fragtrain predict", f"{OF_MODEL} map skip_bad"),
+    "report": ("model", "fragtrain report", f"{OF_MODEL} output"),
+    "submit": ("job", "fragtrain submit", ""),
 }
 
 
@@ -45,14 +46,17 @@ def arguments_of(module: str, function: str) -> set[str]:
 def keywords_of(command: Command) -> set[str]:
     if command["name"] == "fragtrain submit":
         return {key["table"] or key["name"] for key in command["keys"]}
-    names = (name for option in command["options"] for name in option["names"])
+    options = command["options"]
+    if command["name"] == "frag cut":
+        options = [one for one in options if one["group"] == "Recipe"]
+    names = (name for option in options for name in option["names"])
     return {name[2:].replace("-", "_") for name in names if name.startswith("--")}
 
 
 def source(commands: dict[str, Command]) -> str:
     parts = [OPENING]
     for function, (module, command, others) in FUNCTIONS.items():
-        keywords = keywords_of(commands[f"fragtrain {command}"])
+        keywords = keywords_of(commands[command])
         keywords -= {"from", "json", *others.split(), *arguments_of(module, function)}
         fields = "".join(f"    {name}: object\n" for name in sorted(keywords))
         parts.append(f"class {function.title()}Options(typing.TypedDict, total=False):\n{fields}")

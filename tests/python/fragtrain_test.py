@@ -91,7 +91,7 @@ class FragtrainTest(unittest.TestCase):
     def test_hints_name_the_real_arguments(self):
         def keywords(function):
             hints = typing.get_type_hints(function)
-            if rest := hints.pop("options", None):
+            if rest := hints.pop("options", None) or hints.pop("keys", None):
                 hints |= typing.get_type_hints(*typing.get_args(rest))
             return {key: hints[key] for key in hints.keys() - {"return", "images", "batch"}}
 
@@ -101,6 +101,8 @@ class FragtrainTest(unittest.TestCase):
             self.assertEqual(keywords(overload), keywords(model.predict))
         for function in libfrag.auto, libfrag.embed, model.evaluate, model.report, model.predict:
             self.assertIn("split", keywords(function))
+        for function in libfrag.cut, libfrag.plan:
+            self.assertLessEqual({"tile", "min_share"}, keywords(function).keys())
 
     def test_a_missing_program_is_named(self):
         with self.assertRaisesRegex(libfrag.Error, r"embed\(\) needs the program fragtrain"):
