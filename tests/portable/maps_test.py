@@ -91,7 +91,7 @@ def mapped(name, model, options="", bits=8, tries_levels=False):
 
     found = in_runtime(as_input(pixels))
     difference = np.abs(in_opencv(as_input(pixels)) - found).max()
-    assert np.isnan(in_opencv(as_input(pixels) / 2**bits)).all()
+    assert np.isnan(in_opencv(as_input(pixels / 2**bits))).all()
     if tries_levels:
         check_levels([in_runtime, in_opencv], as_input(pixels), bits)
     print(f"{name}: OpenCV {cv2.__version__} differs by {difference:.1e}", flush=True)
