@@ -74,6 +74,19 @@ def check_classes(page):
     page.wait_for("#found[data-result='2']", "drawn-again/cells/")
 
 
+def check_package(page):
+    """Fiji and ilastik get a map, with the bit depth of the training and the stated credits."""
+    page.click("#export")
+    page.click("#export-author")
+    page.tab.call("Input.insertText", text="--A. Müller")
+    page.choose("#export-licence", "MIT")
+    with zipfile.ZipFile(page.download("#export-bioimageio")) as saved:
+        assert "raw 8-bit levels" in saved.read("README.md").decode()
+        described = json.loads(saved.read("rdf.yaml"))
+    assert (described["authors"], described["license"]) == ([{"name": "--A. Müller"}], "MIT")
+    assert [len(one["axes"]) for one in described["outputs"]] == [4]
+
+
 def check_copies_and_damage(page, bench):
     page.click("#images-tab")
     page.click("[data-kind='copies']")
@@ -157,6 +170,7 @@ def check_main_path(chromium):
         bench.ask("/v1/settings", {"encoder": "../encoder"})
         page = Page(chromium, bench, failing=r"broken\.png")
         check_classes(page)
+        check_package(page)
         check_copies_and_damage(page, bench)
         check_correction(page, bench)
         check_keyboard(page)
