@@ -6,6 +6,7 @@ programs are on PATH, and the files are written into the current folder.
 """
 
 import argparse
+import collections
 import json
 import os
 import subprocess
@@ -113,11 +114,16 @@ def answers_in_qupath(model: Path, inputs: list) -> list:
     return [one.mean(0) for one in np.split(np.array(rows), ends)[:-1]]
 
 
+def some_files(folder: Path) -> list[Path]:
+    files = sorted(folder.glob("*/*.*"))
+    return sorted(files[i] for i in np.random.default_rng(0).permutation(len(files))[:90])
+
+
 def forms(model: Path, folder: Path) -> None:
     """Compares the classes of 90 images with those of `predict`. It needs torch.jit.load."""
     import torch
 
-    files = sorted(np.random.default_rng(0).permutation(sorted(folder.glob("*/*.*")))[:90])
+    files = some_files(folder)
     inputs = [as_input(np.array(Image.open(one))) for one in files]
     said = json.loads(run("fragtrain", "predict", model, *files, "--json"))
     ours, truth = [one["class"] for one in said["images"]], [one.parent.name for one in files]
@@ -134,6 +140,47 @@ def forms(model: Path, folder: Path) -> None:
     session = exported(model)
     tell("portable", [session.run(None, {"image": one})[0] for one in inputs])
     tell("qupath", answers_in_qupath(model, inputs))
+
+
+def as_hosts_give(image: np.ndarray, border: int) -> dict[str, np.ndarray]:
+    """Interpolated in floating point, so the levels have fractions, and overshoot."""
+    bordered = np.pad(image, [(border, 0), (border, 0), (0, 0)])
+    given = {"as it is": image, "black borders": bordered}
+    for name in "LINEAR", "CUBIC", "LANCZOS4":
+        for factor in 0.7, 1.6:
+            how = {"fx": factor, "fy": factor, "interpolation": getattr(cv2, f"INTER_{name}")}
+            given[f"{name} {factor}"] = cv2.resize(image, None, **how)
+            given[f"{name} {factor}, black borders"] = cv2.resize(bordered, None, **how)
+    return given
+
+
+def levels(model: Path, folder: Path) -> None:
+    """Gives a tile of each of 90 images of 8 bits to a map, with right and with wrong levels."""
+    run("fragtrain", "export", model, "--to", "portable", "--tile-map", "-o", "model.onnx")
+    settings = onnxruntime.SessionOptions()
+    settings.intra_op_num_threads = 1
+    session = onnxruntime.InferenceSession("model.onnx", settings)
+    _, channels, edge, _ = session.get_inputs()[0].shape
+    network = cv2.dnn.readNetFromONNX("model.onnx")
+
+    def marks(image: np.ndarray) -> list[bool]:
+        """Whether ONNX Runtime and OpenCV give NaN for the first tile."""
+        wide = np.pad(np.atleast_3d(image)[:edge, :edge], [(0, edge), (0, edge), (0, 0)], "edge")
+        network.setInput(tile := as_input(wide[:edge, :edge]))
+        maps = session.run(None, {"image": tile})[0], network.forward()
+        return [np.isnan(one).all() for one in maps]
+
+    answers = collections.defaultdict(list)
+    for file in some_files(folder):
+        image = np.atleast_3d(np.float32(Image.open(file).convert("RGB" if channels > 1 else "L")))
+        given = as_hosts_give(image[: 2 * edge, : 2 * edge], edge // 2)
+        for name, one in given.items():
+            answers[f"right, {name}"].append(marks(one))
+        for name in "as it is", "black borders":
+            for kind, factor in ("16 bits", 257), ("12 bits", 16), ("0 to 1", 1 / 255):
+                answers[f"{kind}, {name}"].append(marks(given[name] * factor))
+    for name, found in answers.items():
+        print(f"{name}: of {len(found)} tiles, the two runtimes give NaN for {np.sum(found, 0)}")
 
 
 def compare_maps(host: str, found: list, ours: list, masks: list) -> None:
@@ -209,7 +256,7 @@ def pixels(model: Path, folder: Path) -> None:
 
 
 def main() -> None:
-    parts = {"images": images, "forms": forms, "pixels": pixels}
+    parts = {"images": images, "forms": forms, "levels": levels, "pixels": pixels}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("part", choices=parts)
     parser.add_argument("model", type=Path)
