@@ -45,13 +45,14 @@ def share(page, anna, project):
     page.ask(f"POST {project}/v1/offers", {"folder": "new"}, anna)
 
 
-def wait_in_queue(page, anna, project):
+def wait_in_queue(seen, page, anna, project):
     """A task stays in the queue until it is stopped, since it may take a thousand minutes."""
     page.ask(f"POST {project}/v1/settings", {"from_scratch": True, "minutes": 1000}, anna)
     page.ask(f"POST {project}/v1/task", {"do": "train", "title": "Gels"}, anna, name="train")
     until(lambda: page.send("GET", "/v1/laboratory", None, anna)[1]["queue"], "the queue")
     page.ask("GET /v1/laboratory", None, anna)
     page.ask(f"GET {project}/v1/queue", None, anna)
+    seen.run("frag laboratory tasks --state lab --json")
     page.ask(f"POST {project}/v1/task/stop", {}, anna)
     path = project.replace("{id=", "").replace("}", "") + "/v1/task"
     until(lambda: page.send("GET", path, None, anna)[1]["task"]["state"] != "running", "its end")
@@ -82,6 +83,18 @@ def keep_files(page, anna, project):
     page.ask(route, second, anna, status=410, name="withdrawn")
 
 
+def operate(seen, page, anna, project):
+    page.ask("GET /healthz")
+    seen.run("frag laboratory quota PROJECT=steel SIZE=2GiB --state lab")
+    seen.run("frag laboratory hand-over PROJECT=steel NAME=anna --state lab")
+    seen.run("frag laboratory backup FOLDER=lab-backup --state lab --json")
+    for name in "P1.png", "P10.png":
+        page.ask(f"PUT {project}/v1/images?name=fine/{name}", name.encode(), anna)
+    seen.run("frag laboratory withdraw PATIENT=P1 --state lab --json")
+    seen.run("frag laboratory check --state lab-backup --json")
+    seen.run("frag laboratory log --state lab --json")
+
+
 def laboratory(seen):
     line = f"{LINE} --offer latest/images/new --encoder latest/encoder --quota 1GiB --device cpu"
     confined = mock.patch.dict(os.environ, real_starts(), clear=True)
@@ -95,13 +108,14 @@ def laboratory(seen):
         for method in "POST", "DELETE":
             page.ask(f"{method} /v1/session", None, anna)
         share(page, anna, project)
-        wait_in_queue(page, anna, project)
+        wait_in_queue(seen, page, anna, project)
         keep_files(page, anna, project)
         seen.run("frag laboratory list --state lab --json")
         seen.file("frag laboratory project.json", f"lab/projects/{number}/project.json")
         page.ask(f"GET {project}/v1/project", None, ben, status=404, name="no member")
         seen.run("frag laboratory revoke NAME=ben --state lab")
         page.ask("GET /v1/laboratory", None, ben, status=401, name="revoked")
+        operate(seen, page, anna, project)
         page.ask(f"DELETE {project}/", None, anna)
 
 

@@ -202,8 +202,8 @@ def main():
         run("frag cut pool other.frag --tile 32 --angles 0")
         grid.enter_context(mirror := Service("mirror", "fragd other.frag --port 0"))
         url = re.search(r"http://\S+", mirror.says("listening on http").log.read_text())[0]
-        job = f'name="other"\nmirrors=["{url}"]\nmodel="mlp"\ninput=8\nrounds=1\n[sample]\ncount=8\n'
-        Path("job.toml").write_text(job)
+        keys = 'name="other"', f'mirrors=["{url}"]', 'model="mlp"', "input=8", "rounds=1"
+        Path("job.toml").write_text("\n".join([*keys, "[sample]", "count=8"]))
         run("fragtrain submit job.toml --invitation anna.json")
         for seed in range(asked.seed, asked.seed + asked.series):
             print("series", seed, flush=True)
