@@ -7,6 +7,7 @@
 #include <cctype>
 #include <ctime>
 #include <functional>
+#include <mutex>
 #include <utility>
 
 #include "libfrag/base/text.h"
@@ -39,6 +40,22 @@ std::string trace_of_name(const Project& project, const fs::path& path) {
   return mark_of_text(project, "file " + path.lexically_relative(projects).string());
 }
 
+// A survey of masks takes seconds, and a withdrawal asks several times. Its answer still holds
+// after files have left.
+Settings surveyed_once(const fs::path& images, const Settings& chosen) {
+  static std::mutex mutex;
+  static FileNames surveyed;
+  static Settings found;
+  FileNames inputs{images.string() + to_json(chosen).dump()};
+  for (const std::string& name : names_below(images)) inputs.insert(name + stamp_of(images / name));
+  const std::lock_guard lock(mutex);
+  if (!std::ranges::includes(surveyed, inputs)) {
+    found = Surveyed(images, chosen).settings;
+    surveyed = std::move(inputs);
+  }
+  return found;
+}
+
 // How the files of a project belong together, whether a member has chosen that or the survey.
 class FileLayout {
  public:
@@ -47,7 +64,7 @@ class FileLayout {
     if (!settings_.own.empty() && !settings_.replaced.is_null())
       settings_.keys["labels"] = settings_.replaced;
     settings_.own.clear();
-    settings_ = Surveyed(images(), settings_).settings;
+    settings_ = surveyed_once(images(), settings_);
   }
 
   FileNames masks_of(const FileNames& names) const {

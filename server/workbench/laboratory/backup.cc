@@ -197,8 +197,7 @@ void compare_with_log(const fs::path& state, std::vector<std::string>& notes) {
   const StaleLinks stale = stale_links(state, log);
   for (const std::string& name : stale.ended)
     notes.push_back("the link of " + name + " has ended since, and ends again at the start");
-  for (const auto& [link, name] : stale.lost)
-    notes.push_back("the link of " + name + " was made since; invite them again");
+  for (const auto& [link, name] : stale.lost) notes.push_back(stale.advice_for(name));
   const std::vector<fs::path> folders = project_folders(state);
   for (const Json& withdrawal : log.withdrawals()) {
     const auto is_due = [&](const fs::path& folder) {
@@ -216,8 +215,10 @@ void compare_with_log(const fs::path& state, std::vector<std::string>& notes) {
 }  // namespace
 
 Json back_up(const fs::path& state, const fs::path& target, ActionLog& log) {
-  if (is_within(target, state) || (fs::exists(target) && !fs::is_empty(target)))
-    throw Error(Errc::usage, "give the backup a new folder outside " + state.string());
+  if (is_within(target, state))
+    throw Error(Errc::usage, "give the backup a folder outside " + state.string());
+  if (fs::exists(target) && !fs::is_empty(target))
+    throw Error(Errc::usage, target.string() + " has files; give the backup a new folder");
   make_folders(target);
   // From now on, a withdrawal names it.
   log.add(kByOperator, "back up", {{"folder", target}});

@@ -53,7 +53,15 @@ Json ask_server(const fs::path& state, const std::string& what, const Json& body
                        .bearer_token = json_get<std::string>(server, "token", kOperatorFile),
                        .cancelled = stop_requested});
   const auto url = json_get<std::string>(server, "url", kOperatorFile);
-  return client.post_json(url + "/operator/" + what, body).expect_ok(what).json(what);
+  try {
+    const http::Answer answer = client.post_json(url + "/operator/" + what, body);
+    if (answer.status == 404) throw Error(Errc::not_found, answer.json(what).value("detail", ""));
+    return answer.expect_ok(what).json(what);
+  } catch (const Error& error) {
+    if (error.code() != Errc::interrupted) throw;
+    throw Error(Errc::interrupted,
+                "stopped, but the server goes on with it; frag laboratory log shows what it does");
+  }
 }
 
 // By its id, or by a name that only one has.
@@ -206,7 +214,7 @@ std::string text_of_withdrawal(const std::string& id, const Json& project,
         "  kept: " + count_of(count("imported"), "imported model") + ", whose images are unknown\n";
   if (count("unread") > 0) {
     gaps.push_back("the project " + id + " could not read " + count_of(count("unread"), "file") +
-                   " of offered folders, so copies under other names may remain");
+                   " whose offered folder is away, so copies under other names may remain");
   }
   for (const Json& grid : deleted.value("left_on", Json::array()))
     gaps.push_back("the grid at " + grid.get<std::string>() + " may keep images and weights");
@@ -217,6 +225,7 @@ std::string text_of_withdrawal(const std::string& id, const Json& project,
 void withdraw_patient(const fs::path& state, const Json& asked) {
   if (trimmed(asked.at("name").get<std::string>()).empty())
     throw Error(Errc::usage, "name the patient as the files or the tables do");
+  tell_status("the server searches all projects, which may take some seconds for each");
   const Json answer = ask_server(state, "withdraw", asked);
   std::string text;
   std::vector<std::string> gaps;
@@ -230,7 +239,7 @@ void withdraw_patient(const fs::path& state, const Json& asked) {
               backup.value("time", "") + " may keep the files; a restore withdraws them again.\n";
     }
   } else {
-    text += "Nothing was deleted. These files would leave with the models since their arrival.\n";
+    text += "Nothing was deleted. Files leave with all models that were made since they came.\n";
   }
   std::cout << (asked.at("json") == true ? json_text(answer, 2) + "\n" : text);
   if (!gaps.empty()) throw Error(Errc::partial, join(gaps, "; "));

@@ -283,6 +283,7 @@ Json Laboratory::add_offered(const Visit& visit) const {
   const auto offer = std::ranges::find(options_.offers, first, &fs::path::filename);
   const fs::path folder = fs::canonical(offer->parent_path() / name);
   visit.project->change([&](ProjectRecord& record) { record.folders.insert(folder); });
+  premises_.log.note(visit.person, "add folder", {{"project", visit.project->id()}});
   visit.project->refresh();
   return visit.project->ask("/inner/links", {{"folder", folder}});
 }

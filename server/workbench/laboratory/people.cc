@@ -79,6 +79,7 @@ void invite_person(const fs::path& state, ActionLog& log, const Invited& invited
       json_get<std::string>(read_json(state / kLaboratoryFile), "address", kLaboratoryFile);
   const std::string token = renew_token(state / kPeopleFile, name, kMember);
   Json told{{"person", name}, {"link", sha256_hex(token).substr(0, kDigitsOfLink)}};
+  if (invited.is_newcomer) told["newcomer"] = true;
   if (links.contains(name)) told["ended"] = links.at(name);
   log.add(kByOperator, "invite", told);
   tell_status("send this link to " + name + " as you would a password; it cannot be printed again");
@@ -96,11 +97,19 @@ void revoke_person(const fs::path& state, ActionLog& log, const std::string& nam
                "hand-over gives one to somebody else.\n";
 }
 
+std::string StaleLinks::advice_for(const std::string& name) const {
+  return "the link of " + name + " was made after this state was saved; invite them again" +
+         (of_several.contains(name) ? " with --newcomer, since another person has had this name, "
+                                      "and hand their own projects over to them"
+                                    : " with --returning");
+}
+
 StaleLinks stale_links(const fs::path& state, const ActionLog& log) {
   StaleLinks stale;
   std::set<std::string> ended;
   for (const Json& entry : log.entries()) {
     if (entry.contains("link")) stale.lost[entry.value("link", "")] = entry.value("person", "");
+    if (entry.contains("newcomer")) stale.of_several.insert(entry.value("person", ""));
     if (entry.contains("ended")) ended.insert(entry.value("ended", ""));
   }
   std::erase_if(stale.lost, [&](const auto& one) { return ended.contains(one.first); });
@@ -119,7 +128,7 @@ void mend_links(const fs::path& state, ActionLog& log) {
   }
   for (const auto& [link, name] : stale.lost) {
     log.add(kByServer, "lose link", {{"person", name}, {"ended", link}});
-    tell_warning("the link of " + name + " was made after this state was saved; invite them again");
+    tell_warning(stale.advice_for(name));
   }
 }
 

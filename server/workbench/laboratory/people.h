@@ -5,6 +5,7 @@
 
 #include <filesystem>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,10 @@ void revoke_person(const std::filesystem::path& state, ActionLog& log, const std
 struct StaleLinks {
   std::vector<std::string> ended;  // the names of those that were revoked or replaced since
   std::map<std::string, std::string> lost;  // those that were made since, with their names
+  std::set<std::string> of_several;         // names that a newcomer has got
+
+  // For the name of a lost one.
+  std::string advice_for(const std::string& name) const;
 };
 
 StaleLinks stale_links(const std::filesystem::path& state, const ActionLog& log);

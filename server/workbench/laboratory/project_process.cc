@@ -102,9 +102,11 @@ std::vector<fs::path> places_of_programs() {
     places.push_back(trainer.parent_path() / "pyvenv.cfg");
     add_installation(fs::canonical(trainer / "python3").parent_path(), places);
   }
+  std::error_code closed;
   for (const std::string& folder : split_text(environment("PATH"), ':')) {
     for (const char* program : {"flock", "setpriv", "java", "bfconvert"}) {
-      if (const fs::path file = fs::path(folder) / program; file.is_absolute() && fs::exists(file))
+      if (const fs::path file = fs::path(folder) / program;
+          file.is_absolute() && fs::exists(file, closed))
         add_installation(fs::canonical(file).parent_path(), places);
     }
   }

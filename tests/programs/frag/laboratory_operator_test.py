@@ -84,7 +84,9 @@ def check_namesakes(lab, project):
         assert '"Quick"' in lab.command("invite", "anna", *options, status=7)
     assert opens(lab.invite("anna", "--returning"))
     lab.command("revoke", "anna")
+    lab.command("backup", "before")
     newcomer = lab.invite("anna", "--newcomer")
+    assert "--newcomer" in program("frag", "laboratory", "check", "--state", "before")
     assert not opens(newcomer) and newcomer.ask("/v1/laboratory")["projects"] == []
     lab.command("hand-over", "Quick", "anna")
     assert opens(newcomer)
