@@ -229,6 +229,7 @@ void add_laboratory(cli::Command& program) {
               "Further folder with libraries or programs that projects need; may be repeated")
       .value_name("DIR")
       .one_value_each();
+  command.main_options({"--state", "--address", "--certificate", "--key", "--offer", "--quota"});
   add_commands_for_people(command, arguments);
   add_commands_for_projects(command, arguments);
   add_commands_for_records(command, arguments);
