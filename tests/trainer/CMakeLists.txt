@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 #
-# No test here includes LibTorch's headers. They use the headers in trainer/, as the commands do. A
-# program that starts a server must not load LibTorch, for which its threads have too little stack.
+# Only the tests of nn include LibTorch's headers. The others use those in trainer/, as commands do.
+# A program that starts a server must not load LibTorch, for which its threads have too little
+# stack.
 frag_test(trainer/evaluation USES trainer/evaluation CI metrics/region_sizes_test)
 frag_test(trainer/distributed
   USES server/aggregator trainer/distributed
@@ -14,7 +15,7 @@ endif()
 frag_test(trainer/data USES trainer/encoders)
 frag_test(trainer/nn
   USES libfrag/rounds trainer/fit
-  LIBRARIES hwy::hwy
+  LIBRARIES ${TORCH_LIBRARIES} hwy::hwy
   WITHOUT kernels/blas_test
   CI inference_test models_learn_test)
 if(NOT FRAG_TORCH)
