@@ -53,7 +53,7 @@ GroupTable::GroupTable(const std::filesystem::path& file) : file_(file.string())
 
 std::map<std::string, LabelRow> GroupTable::rows_of_files(std::vector<std::string> files) const {
   std::ranges::sort(files);
-  files.erase(std::ranges::unique(files).begin(), files.end());
+  files.erase(std::unique(files.begin(), files.end()), files.end());
   std::vector<LabelRow> rows = rows_;
   complete_paths(
       rows, file_, "", files, [](const std::string&) { return true; }, Namesakes::all);
