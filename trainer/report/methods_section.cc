@@ -301,7 +301,8 @@ class Methods {
       sentences_.push_back(
           std::string(verdict.groups > 1
                           ? "The test also chose between the network and a simpler classifier, so "
-                            "each group was mapped by the one that did better on the other groups."
+                            "each group was mapped by the network unless the other groups clearly "
+                            "favoured the simpler one."
                           : "The same images had favoured the network over a simpler classifier.") +
           " After the test, the network went on to learn from all " +
           count_of(more->images, "image") + ".");
