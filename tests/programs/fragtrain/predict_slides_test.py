@@ -4,6 +4,7 @@
 import csv
 import json
 import os
+import subprocess
 import tempfile
 from pathlib import Path
 
@@ -12,6 +13,8 @@ import samples
 import tifffile
 from PIL import Image
 from standing_grid import run
+
+from programs import BIN
 
 
 def predict(words):
@@ -48,6 +51,12 @@ def check_plans():
         assert [one.split()[2] for one in chosen if "read at" in one] == [size] * bool(size)
         assert "made by pasting fragments into each other" in chosen, chosen
         assert "160 px at random angles" in chosen, chosen
+    # The advice for a slide without a pixel size works, also if it has no coarser level.
+    tifffile.imwrite("slide/a.tif", np.full((8192, 8192), 200, np.uint8), tile=(256, 256))
+    line = "fragtrain auto slide -o p --from-scratch --minutes 5 --dry-run"
+    said = subprocess.run([f"{BIN}/fragtrain", *line.split()[1:]], capture_output=True, check=True)
+    assert b"in micrometres with --pixel-size" in said.stderr, said
+    assert "read at 2.00" in run(f"{line} --json --pixel-size 0.5")
 
 
 def check_one_slide():

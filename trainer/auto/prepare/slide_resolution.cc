@@ -39,11 +39,14 @@ struct OutlinedArea {
   double mean_intercept() const { return area > 0 ? std::numbers::pi * area / perimeter : 0; }
 };
 
-std::nullopt_t keep_resolution(const std::string& why, const char* option, const char* value) {
+std::nullopt_t keep_resolution(const std::string& why,
+                               const Remedy& remedy = {
+                                   "if coarser pixels show the classes, give {}",
+                                   {{"micrometres-per-pixel", "2"}}}) {
   tell_note(
       {"full_resolution",
        "the slides are read at their full resolution, because " + why + ", so a map can take hours",
-       {"if coarser pixels show the classes, give {}", {{option, value}}}});
+       remedy});
   return std::nullopt;
 }
 
@@ -56,7 +59,10 @@ std::optional<double> resolution_for_slides(const Survey& survey, const LabelRul
   for (std::size_t i = 0; i < survey.headers.size(); ++i) {
     if (survey.headers[i].sources.empty()) continue;
     const double size = survey.headers[i].sources.front().row.micrometres_per_pixel;
-    if (size <= 0) return keep_resolution("not all state their pixel size", "level", "2");
+    if (size <= 0) {
+      return keep_resolution("not all state their pixel size",
+                             {"give it in micrometres with {}", {{"pixel-size"}}});
+    }
     own = std::max(own, size);
     if (labels.from != LabelsFrom::geojson) continue;
     try {
@@ -72,15 +78,14 @@ std::optional<double> resolution_for_slides(const Survey& survey, const LabelRul
     }
   }
   if (2 * own > kCoarsestSlide) return std::nullopt;
-  if (classes.empty())
-    return keep_resolution("their labels are masks", "micrometres-per-pixel", "2");
+  if (classes.empty()) return keep_resolution("their labels are masks");
   const auto& [name, thinnest] = *std::ranges::min_element(
       classes, {}, [](const auto& one) { return one.second.mean_intercept(); });
   const std::string why = "a line crosses the outlines of " + in_quotes(name) + " in " +
                           format_fixed(thinnest.mean_intercept(), 0) + " \u00b5m on average";
   const double most = std::min({kCoarsestSlide, kMostReductionOfSlide * own,
                                 thinnest.mean_intercept() / kPixelsAcrossRegion});
-  if (2 * own > most) return keep_resolution(why, "micrometres-per-pixel", "2");
+  if (2 * own > most) return keep_resolution(why);
   const double chosen =
       own * std::exp2(std::floor(std::log2(most / own)));  // as pyramids have them
   tell_choice({"slides", "read at " + format_fixed(chosen, 2) + " \u00b5m per pixel",
