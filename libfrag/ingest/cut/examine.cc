@@ -193,8 +193,7 @@ class FileExaminer {
     } else if (page.unlike_imagej != nullptr) {
       remark_on_source(Remark::unlike_imagej, page.unlike_imagej);
     }
-    if (page.data_bar < 0 && !entry.box && settings_.recipe.crop.bottom == 0)
-      remark(Remark::unstated_bar, 1);
+    if (may_keep_data_bar(page, entry, settings_.recipe)) remark(Remark::unstated_bar, 1);
     const std::int64_t bar = page.data_bar * page.levels[row.level].height / page.height;
     if (is_v3 && !entry.box && bar > settings_.recipe.crop.bottom) {
       remark_on_source(Remark::data_bar, count_of(static_cast<std::uint64_t>(bar), "row") +
@@ -365,6 +364,10 @@ std::string source_name(const LabelledFile& entry, const ImageFile& file, std::u
             std::to_string(box.width) + "," + std::to_string(box.height);
   }
   return name;
+}
+
+bool may_keep_data_bar(const PageInfo& page, const LabelledFile& entry, const Recipe& recipe) {
+  return page.data_bar < 0 && !entry.box && recipe.crop.bottom == 0;
 }
 
 ExaminedSource examine_page(const ImageFile& file, const LabelledFile& entry, std::uint32_t page,

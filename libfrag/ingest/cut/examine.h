@@ -87,4 +87,7 @@ Examination examine(std::span<const LabelledFile> entries, const ExamineSettings
 ExaminedSource examine_page(const ImageFile& file, const LabelledFile& entry, std::uint32_t page,
                             const ExamineSettings& settings);
 
+// Whether the page may have a data bar that neither its file, nor a box, nor the crop leaves out.
+bool may_keep_data_bar(const PageInfo& page, const LabelledFile& entry, const Recipe& recipe);
+
 }  // namespace frag

@@ -201,7 +201,8 @@ class PageCutter {
     for (std::uint64_t number = 0; number < picture.tiling.tiles(); ++number) {
       if (source.kept.empty() || source.kept.front().bits[number]) picture.tiles.push_back(number);
     }
-    if (const PageInfo page = file_.info(page_, row.picked); file_.is_misread(page)) {
+    const PageInfo page = file_.info(page_, row.picked);
+    if (file_.is_misread(page)) {
       picture.remarks.push_back(
           {"the file is read wrongly (inverted, shifted or filled with black), as the release that "
            "made this model read it; save it as PNG, or train again into a new folder",
@@ -209,9 +210,15 @@ class PageCutter {
     } else if (page.unlike_imagej != nullptr) {
       picture.remarks.push_back({page.unlike_imagej});
     }
+    if (may_keep_data_bar(page, entry_, recipe)) {
+      picture.remarks.push_back({{"data_bar",
+                                  "a Zeiss or Hitachi SEM does not state the height of its data "
+                                  "bar, so a bar counts as a part of the specimen",
+                                  {"if you see one, predict with {}", {{"crop", "bottom=ROWS"}}}}});
+    }
     if (const std::optional<Recipe>& trained = rules_.trained.recipe;
         trained && !rules_.as_cut && !recipe.range.empty() && recipe.range != trained->range &&
-        file_.info(page_, row.picked).bits == 8)
+        page.bits == 8)
       picture.remarks.push_back({"the file has 8 bits, so the range does not apply to it", true});
     const SourcePixels pixels(file_, row, recipe, whole_bytes);
     picture.footprint = pixels.footprint();
