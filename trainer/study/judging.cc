@@ -9,6 +9,7 @@
 #include "libfrag/base/unicode.h"
 #include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/evaluation/verdict/wording.h"
+#include "trainer/model/predict/prediction.h"
 
 namespace frag::trainer::studies {
 
@@ -55,6 +56,17 @@ void judge_share(StudyMeasure& measure, const Verdict& verdict, const ClassVerdi
   }
 }
 
+// As `predict` judges a batch. Few images may show it only together, and many only in a condition.
+bool has_foreign_images(const Study& study) {
+  ImageTally all;
+  for (const Condition& one : study.conditions) {
+    if (is_foreign_batch(one.unfamiliar, one.images)) return true;
+    all.unfamiliar += one.unfamiliar;
+    all.images += one.images;
+  }
+  return is_foreign_batch(all.unfamiliar, all.images);
+}
+
 }  // namespace
 
 void judge_measures(Study& study) {
@@ -66,10 +78,15 @@ void judge_measures(Study& study) {
   if (verdict.no_better_than_chance)
     tell_warning("in its test, the model was no better than chance");
   std::map<std::string, std::map<std::size_t, std::vector<std::string>>> by_verdict;
+  const bool is_foreign = has_foreign_images(study);
   for (StudyMeasure& one : study.measures) {
     const ClassVerdict& test = verdict.classes[one.number];
     one.size ? judge_size(one, *one.size, test.sizes, study)
              : judge_share(one, verdict, test, study);
+    if (is_foreign && one.verdict == "good") {
+      one.verdict = "doubtful";
+      one.reason += "; but many images are unlike the training images, so test the model on some";
+    }
     by_verdict[one.verdict][one.number].push_back(one.words);
   }
   for (const auto& [grade, words] :

@@ -2,12 +2,14 @@
 #include "trainer/study/wording.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/ingest/recipe_options.h"
 
 namespace frag::trainer::studies {
 
@@ -96,6 +98,25 @@ class StudyMethods {
     }
     if (json_get_or(study_.model().options, "region", false, "the options"))
       say("Only chosen regions of the images were measured.");
+    describe_reading();
+  }
+
+  // The model's own paragraph tells how its training images were prepared.
+  void describe_reading() {
+    std::map<std::string, std::size_t> results_with;
+    for (const MeasuredResult& result : study_.results) {
+      std::vector<std::string> settings;
+      for (const std::string_view key : kKeysOfReading) {
+        const std::string name(key),
+            value = json_get_or(result.options, name.c_str(), std::string(), "the options");
+        if (!value.empty()) settings.push_back(name + ": " + value);
+      }
+      if (!settings.empty()) ++results_with[join(settings, "; ")];
+    }
+    for (const auto& [settings, results] : results_with) {
+      say(std::string(results == study_.results.size() ? "The" : "Some") +
+          " images were read with their own settings (" + settings + ").");
+    }
   }
 
   void describe_test_of_maps() {

@@ -155,6 +155,31 @@ def check_confounders():
     assert "pages of one file" in warnings_after(stack, "--specimen ([^/]+)$")
 
 
+def check_unfamiliar():
+    """The model's test does not speak for a condition that is unlike the training images."""
+    record = json.loads(Path("march/result.json").read_text())
+    shutil.copytree("march", "strange")
+    for strange, verdict in ("none", "good"), ("aged", "doubtful"):
+        for image in record["images"]:
+            image["unfamiliar"] = 2 if image["image"].startswith(strange) else 0.5
+        Path("strange/result.json").write_text(json.dumps(record))
+        run("study strange -o study")
+        (share,) = (row for row in rows("study/measures.csv") if row["column"] == SHARE)
+        assert share["verdict"] == verdict, share
+
+
+def check_data_bar():
+    Path("zeiss/cast/004").mkdir(parents=True)
+    pixels = Image.fromarray(np.array(Image.open("late/cast/003/cast3-0.tif")))
+    pixels.save("zeiss/cast/004/a.tif", tiffinfo={34118: "Image Pixel Size = 1500 nm\r\n"})
+    assert "data bar" in run("predict mapper zeiss --json")
+    assert "data bar" not in run("predict mapper zeiss --json --crop bottom=10 --result cropped")
+    for results, which in (["cropped"], "The"), (["march", "cropped"], "Some"):
+        methods = libfrag.study(results, "by-python").methods
+        assert f"{which} images were read with their own settings (crop: bottom=10)" in methods
+    assert "own settings" not in libfrag.study("march", "by-python").methods
+
+
 def name_points():
     """This person calls all of the aged specimens austenite."""
     table, record = rows("counted/points.csv"), Path("counted/points.answers.json")
@@ -256,6 +281,8 @@ def main():
         check_figures(mapped)
         check_designs()
         check_confounders()
+        check_unfamiliar()
+        check_data_bar()
         check_count()
         check_classes_of_images()
         check_refusals()
