@@ -69,7 +69,8 @@ def check_training():
     assert verdict["mean_iou_interval"][0] < verdict["mean_iou"]
     assert figures("model")["mean_iou"] > max(0.8, first + 0.05)
     assert figures("model", "--views 8")["mean_iou"] > 0.8
-    assert "U-Net" in Path("model/report.html").read_text()
+    for words in "U-Net", "unless the other groups clearly favoured the simpler one":
+        assert words in Path("model/report.html").read_text()
     assert "Training has used 6" in run("fragtrain eval model six")
 
     # The tested network has not seen the images of the verdict.
