@@ -14,6 +14,7 @@
 #include "libfrag/dataset/withdrawn.h"
 #include "libfrag/ingest/cut/examine.h"
 #include "trainer/data/dyes.h"
+#include "trainer/data/input_match.h"
 
 namespace frag::trainer {
 namespace {
@@ -211,10 +212,13 @@ class PageCutter {
       picture.remarks.push_back({page.unlike_imagej});
     }
     if (may_keep_data_bar(page, entry_, recipe)) {
-      picture.remarks.push_back({{"data_bar",
-                                  "a Zeiss or Hitachi SEM does not state the height of its data "
-                                  "bar, so a bar counts as a part of the specimen",
-                                  {"if you see one, predict with {}", {{"crop", "bottom=ROWS"}}}}});
+      const std::string kept = crop_text(recipe.crop);  // a new crop replaces all margins
+      picture.remarks.push_back(
+          {{"data_bar",
+            "a Zeiss or Hitachi SEM does not state the height of its data bar, so a bar may count "
+            "as a part of the specimen",
+            {"if you see one, give {}",
+             {{"crop", kept + (kept.empty() ? "" : ",") + "bottom=ROWS"}}}}});
     }
     if (const std::optional<Recipe>& trained = rules_.trained.recipe;
         trained && !rules_.as_cut && !recipe.range.empty() && recipe.range != trained->range &&
