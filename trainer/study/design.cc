@@ -157,12 +157,10 @@ void sort_into_conditions(Study& study, std::vector<StudyImage> images) {
     for (auto& [own_name, specimen] : specimens) {
       specimen.name = own_name;
       for (const StudyImage& image : specimen.members) {
-        const bool counts = image.left_out.empty();
-        if (counts && image.place.micrometres_per_pixel <= 0) specimen.has_scale = false;
-        for (ImageTally* tally : std::array<ImageTally*, 2>{&specimen, &condition}) {
-          ++(counts ? tally->images : tally->left_out);
-          tally->unfamiliar += counts && image.unfamiliar > 1 ? 1U : 0U;
-        }
+        if (image.left_out.empty() && image.place.micrometres_per_pixel <= 0)
+          specimen.has_scale = false;
+        specimen.add(image);
+        condition.add(image);
       }
       condition.specimens.push_back(std::move(specimen));
     }

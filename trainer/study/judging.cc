@@ -56,15 +56,18 @@ void judge_share(StudyMeasure& measure, const Verdict& verdict, const ClassVerdi
   }
 }
 
-// As `predict` judges a batch. Few images may show it only together, and many only in a condition.
+// As `predict` judges a batch. That may show in one result, in one condition, or only in all.
 bool has_foreign_images(const Study& study) {
+  std::vector<ImageTally> batches = study.tallies_of_results();
   ImageTally all;
-  for (const Condition& one : study.conditions) {
-    if (is_foreign_batch(one.unfamiliar, one.images)) return true;
-    all.unfamiliar += one.unfamiliar;
+  for (const ImageTally& one : study.conditions) {
+    batches.push_back(one);
     all.images += one.images;
+    all.unfamiliar += one.unfamiliar;
   }
-  return is_foreign_batch(all.unfamiliar, all.images);
+  batches.push_back(all);
+  return std::ranges::any_of(
+      batches, [](const ImageTally& one) { return is_foreign_batch(one.unfamiliar, one.images); });
 }
 
 }  // namespace
@@ -85,7 +88,8 @@ void judge_measures(Study& study) {
              : judge_share(one, verdict, test, study);
     if (is_foreign && one.verdict == "good") {
       one.verdict = "doubtful";
-      one.reason += "; but many images are unlike the training images, so test the model on some";
+      one.reason +=
+          "; but many images are unlike the training images, so label some, and train again";
     }
     by_verdict[one.verdict][one.number].push_back(one.words);
   }

@@ -29,6 +29,16 @@ std::vector<double> Study::pixel_sizes(const Condition* only, bool unenlarged) c
   return {sizes.begin(), sizes.end()};
 }
 
+std::vector<ImageTally> Study::tallies_of_results() const {
+  std::vector<ImageTally> tallies(results.size());
+  for (const Condition& condition : conditions) {
+    for (const Specimen& specimen : condition.specimens) {
+      for (const StudyImage& image : specimen.members) tallies[image.result].add(image);
+    }
+  }
+  return tallies;
+}
+
 StudyEstimate Study::mean(const Condition& condition, std::size_t measure) const {
   return within_limits(mean_of_specimens(condition.values[measure]), 0,
                        measures[measure].size ? HUGE_VAL : 1);

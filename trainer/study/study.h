@@ -29,6 +29,12 @@ struct StudyOptions {
 
 struct ImageTally {
   std::size_t images = 0, unfamiliar = 0, left_out = 0;  // the first are the measured ones
+
+  void add(const MeasuredImage& image) {
+    const bool counts = image.left_out.empty();
+    ++(counts ? images : left_out);
+    unfamiliar += counts && image.unfamiliar > 1 ? 1U : 0U;
+  }
 };
 
 struct StudyImage : MeasuredImage {
@@ -90,6 +96,8 @@ struct Study {
   CountedClasses counted() const { return {model().classes, options.leave_out}; }
   // Of the measured images of one condition, or of all; ascending, each once, and 0 for unknown.
   std::vector<double> pixel_sizes(const Condition* only = nullptr, bool unenlarged = false) const;
+  // In the order of `results`, without the images that a later result has replaced.
+  std::vector<ImageTally> tallies_of_results() const;
 
   StudyEstimate mean(const Condition& condition, std::size_t measure) const;
   struct Comparison {

@@ -2,7 +2,6 @@
 #include "trainer/study/wording.h"
 
 #include <algorithm>
-#include <map>
 #include <set>
 
 #include "libfrag/base/formats/csv_text.h"
@@ -39,6 +38,18 @@ std::vector<std::string> row_of_estimate(const std::string& name, const StudyEst
   return {name, shown(one.value),
           one.interval ? shown(ends.low) + " to " + shown(ends.high) : "none",
           format_count(one.specimens)};
+}
+
+// Empty if its images were read as in training.
+std::string reading_of(const MeasuredResult& result) {
+  std::vector<std::string> settings;
+  for (const std::string_view key : kKeysOfReading) {
+    const std::string name(key);
+    if (result.options.contains(name))
+      settings.push_back(name + ": " +
+                         json_get<std::string>(result.options, name.c_str(), "the options"));
+  }
+  return join(settings, "; ");
 }
 
 class StudyMethods {
@@ -103,19 +114,15 @@ class StudyMethods {
 
   // The model's own paragraph tells how its training images were prepared.
   void describe_reading() {
-    std::map<std::string, std::size_t> results_with;
-    for (const MeasuredResult& result : study_.results) {
-      std::vector<std::string> settings;
-      for (const std::string_view key : kKeysOfReading) {
-        const std::string name(key),
-            value = json_get_or(result.options, name.c_str(), std::string(), "the options");
-        if (!value.empty()) settings.push_back(name + ": " + value);
-      }
-      if (!settings.empty()) ++results_with[join(settings, "; ")];
+    const std::vector<ImageTally> tallies = study_.tallies_of_results();
+    std::set<std::string> readings;
+    for (std::size_t i = 0; i < tallies.size(); ++i) {
+      if (tallies[i].images > 0) readings.insert(reading_of(study_.results[i]));
     }
-    for (const auto& [settings, results] : results_with) {
-      say(std::string(results == study_.results.size() ? "The" : "Some") +
-          " images were read with their own settings (" + settings + ").");
+    for (const std::string& reading : readings) {
+      if (!reading.empty())
+        say(std::string(readings.size() == 1 ? "The" : "Some") +
+            " images were read with their own settings (" + reading + ").");
     }
   }
 

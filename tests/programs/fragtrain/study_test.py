@@ -156,16 +156,17 @@ def check_confounders():
 
 
 def check_unfamiliar():
-    """The model's test does not speak for a condition that is unlike the training images."""
-    record = json.loads(Path("march/result.json").read_text())
-    shutil.copytree("march", "strange")
-    for strange, verdict in ("none", "good"), ("aged", "doubtful"):
-        for image in record["images"]:
-            image["unfamiliar"] = 2 if image["image"].startswith(strange) else 0.5
-        Path("strange/result.json").write_text(json.dumps(record))
-        run("study strange -o study")
+    """The model's test does not speak for a condition or a result unlike the training images."""
+    for strange, verdict in ((), "good"), (("aged/",), "doubtful"), (("3-0", "1-1"), "doubtful"):
+        for result in "march", "july":
+            shutil.copytree(result, f"strange/{result}", dirs_exist_ok=True)
+            record = json.loads(Path(result, "result.json").read_text())
+            for image in record["images"]:
+                image["unfamiliar"] = 0.5 + any(part in image["image"] for part in strange)
+            Path("strange", result, "result.json").write_text(json.dumps(record))
+        run("study strange/march strange/july -o study")
         (share,) = (row for row in rows("study/measures.csv") if row["column"] == SHARE)
-        assert share["verdict"] == verdict, share
+        assert share["verdict"] == verdict, (strange, share)
 
 
 def check_data_bar():
