@@ -10,6 +10,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
+#include "libfrag/image/geometry/tiling.h"
 #include "libfrag/image/image.h"
 #include "libfrag/image/page.h"
 

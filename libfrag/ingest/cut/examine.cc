@@ -8,6 +8,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
 #include "libfrag/dataset/mixed_scales.h"
 #include "libfrag/dataset/source_pixels.h"
 #include "libfrag/image/contrast.h"

@@ -9,6 +9,7 @@
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/dataset/split/united_groups.h"
 #include "libfrag/ingest/update/old_sources.h"
 #include "libfrag/labels/scan_notes.h"

@@ -6,6 +6,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/labels/tables/table_cells.h"
 #include "libfrag/labels/tables/table_lines.h"
 #include "libfrag/labels/tables/table_text.h"

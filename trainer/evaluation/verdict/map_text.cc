@@ -6,6 +6,7 @@
 
 #include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "trainer/evaluation/verdict/map_measures.h"
 #include "trainer/evaluation/verdict/wording.h"
 

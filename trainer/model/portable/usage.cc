@@ -3,6 +3,7 @@
 
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
+#include "trainer/data/input_match.h"
 #include "trainer/model/portable/programs.h"
 
 namespace frag::trainer::portable {

@@ -6,6 +6,7 @@
 #include <cmath>
 #include <numeric>
 
+#include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/text.h"
 #include "libfrag/export/fragment_table.h"
 #include "libfrag/image/convert.h"

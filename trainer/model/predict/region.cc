@@ -6,6 +6,7 @@
 
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/dataset/recipe/label_pattern.h"
 #include "libfrag/export/fragment_table.h"
 #include "libfrag/labels/masks/label_map.h"

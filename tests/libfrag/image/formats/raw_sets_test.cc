@@ -7,6 +7,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/random.h"
+#include "libfrag/image/formats/read.h"
 #include "tests/support/support.h"
 
 using namespace frag;
