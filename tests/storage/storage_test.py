@@ -105,16 +105,19 @@ class StorageTest(unittest.TestCase):
                 program("fragtrain", "fit", place, *fit, "-o", run)
                 self.assertEqual((run / "weights.safetensors").read_bytes(), weights)
 
-    def test_a_copy_survives_the_end_of_a_data_node(self):
+    def test_a_copy_survives_an_end_of_data_nodes_that_the_name_node_knows(self):
         copy = self.folder / "survivor.frag"
         rate = sum(file.stat().st_size for file in files_of(self.gels)) // 4
         with hdfs(self.folder / "dying") as (cluster, url):
             put_into_hdfs(url, self.gels)
             command = [f"{BIN}/frag", "mirror", in_hdfs(url), copy, "--limit-rate", str(rate)]
             with subprocess.Popen(command, stdout=subprocess.DEVNULL) as copying:
-                time.sleep(1)
+                while copying.poll() is None and not any(self.folder.glob("survivor*/*/*")):
+                    time.sleep(0.02)
+                self.assertIsNone(copying.poll(), "the copy is under way")
                 for node in (0, 0):  # which renumbers the others
                     print("kill", node, file=cluster.stdin, flush=True)
+                    self.assertIn("stopped\n", cluster.stdout)
         self.assertEqual(copying.returncode, 0)
         self.assertIn("intact", program("frag", "verify", "--pixels", copy))
 
