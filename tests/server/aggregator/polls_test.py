@@ -84,15 +84,14 @@ def main():
             port = aggregator.port
             sessions = join(port, "w", idle + busy)
             # Every worker gets a part, and `busy` results close a round.
-            call(port, "POST", "/v1/jobs", job(idle + busy, 2, busy / (idle + busy), 60.0))
+            call(port, "POST", "/v1/jobs", job(idle + busy, 2, busy / (idle + busy), 600.0))
             call(port, "PUT", "/v1/jobs/1/weights", weights_file(NUMBERS))
             leases = [call(port, "POST", "/v1/tasks", {"wait_s": 5}, session)["lease"]
                       for session in sessions]
-            polls = []
             for lease, session in zip(leases[:busy - 1], sessions[:busy - 1]):
                 send(port, lease, session)
-                polls.append(Poll(port, session))  # waits for the next round
-            polls += [Poll(port, session) for session in join(port, "x", idle)]
+            # All have joined before the first poll, which a busy machine would otherwise outlast.
+            polls = [Poll(port, session) for session in sessions[:busy - 1] + join(port, "x", idle)]
             send(port, leases[busy - 1], sessions[busy - 1])
             answers = finish(polls)
             tasks = [answer["lease"]["task"] for answer in answers if answer["state"] == "task"]
