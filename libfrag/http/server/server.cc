@@ -3,12 +3,14 @@
 
 #include <arpa/inet.h>
 #include <civetweb.h>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <atomic>
+#include <cerrno>
 #include <chrono>
 #include <condition_variable>
 #include <cstddef>
@@ -57,6 +59,42 @@ constexpr const char* kProbePath = "/.well-known/libfrag-probe";
 Response too_many() {
   return problem_of(
       try_later("this server has reached its connection limit, in total or for this address", 2));
+}
+
+// The last line that CivetWeb has logged on this thread.
+thread_local std::string g_complaint;
+
+bool is_ipv6(const std::string& host) {
+  return host.find(':') != std::string::npos;
+}
+
+using SocketAddress = std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)>;
+
+// Null if `host` is neither an address nor the name of one in IPv4.
+SocketAddress socket_address(const std::string& host, int port) {
+  addrinfo wanted{}, *found = nullptr;
+  wanted.ai_family = is_ipv6(host) ? AF_INET6 : AF_INET;
+  wanted.ai_socktype = SOCK_STREAM;
+  ::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &wanted, &found);
+  return {found, ::freeaddrinfo};
+}
+
+// CivetWeb keeps the system's reason to itself, so this tries the address again.
+std::string why_not_listening(const std::string& host, int port) {
+  const SocketAddress address = socket_address(host, port);
+  if (!address) return "that is no IP address, nor a name with one in IPv4; correct --host";
+  if (is_ipv6(host) && mg_check_feature(MG_FEATURES_IPV6) == 0) {
+    return "this system's CivetWeb library was built without IPv6; give --host an IPv4 address, "
+           "or listen on 127.0.0.1 behind nginx, which takes both kinds";
+  }
+  const int fd = ::socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0), on = 1;
+  if (fd >= 0) ::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+  const int error = fd >= 0 && ::bind(fd, address->ai_addr, address->ai_addrlen) == 0 ? 0 : errno;
+  if (fd >= 0) ::close(fd);
+  if (error == EADDRINUSE) return "the port is in use; choose another with --port";
+  if (error == EACCES) return "this user may not use that port; choose one above 1023 with --port";
+  if (error == EADDRNOTAVAIL) return "this machine does not have that address; correct --host";
+  return error == 0 ? g_complaint : std::generic_category().message(error);
 }
 
 }  // namespace
@@ -225,21 +263,19 @@ struct Server::Impl {
     return sent.broken_off ? 1 : 0;
   }
 
-  static int on_log(const mg_connection*, const char*) { return 1; }
+  static int on_access(const mg_connection*, const char*) { return 1; }
+  static int on_log(const mg_connection*, const char* line) {
+    g_complaint = line;
+    return 1;
+  }
 
-  // Connects to this server's own port; returns -1 on failure.
+  // Connects to this server's own port; returns -1 on failure. 0.0.0.0 and :: lead to loopback.
   int connect_to_self(int flags) const {
-    const int fd = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | flags, 0);
-    sockaddr_in address{};
-    address.sin_family = AF_INET;
-    address.sin_port = htons(static_cast<std::uint16_t>(port));
-    if (::inet_pton(AF_INET, options.host.c_str(), &address.sin_addr) != 1 ||
-        address.sin_addr.s_addr == INADDR_ANY) {
-      address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    }
+    const SocketAddress address = socket_address(options.host, port);
+    const int fd =
+        address ? ::socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC | flags, 0) : -1;
     if (fd >= 0) {
-      [[maybe_unused]] const int ignored =
-          ::connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address);
+      [[maybe_unused]] const int ignored = ::connect(fd, address->ai_addr, address->ai_addrlen);
     }
     return fd;
   }
@@ -274,8 +310,7 @@ struct Server::Impl {
   }
 
   std::string address_text() const {
-    const bool v6 = options.host.find(':') != std::string::npos;
-    const std::string host = v6                            ? "[" + options.host + "]"
+    const std::string host = is_ipv6(options.host)         ? "[" + options.host + "]"
                              : options.host == "localhost" ? "127.0.0.1"
                                                            : options.host;
     return host + ":" + std::to_string(options.port);
@@ -315,7 +350,7 @@ void Server::Impl::start(const std::string& listen) {
   callbacks.begin_request = on_request;
   callbacks.http_error = on_error;
   callbacks.log_message = on_log;
-  callbacks.log_access = on_log;
+  callbacks.log_access = on_access;
   callbacks.init_connection = on_open;
   callbacks.connection_close =
       on_closed;  // the socket is still open: its number cannot be reused yet
@@ -339,9 +374,8 @@ Server::Server(const ServerOptions& options, std::function<Response(Request&)> h
   mg_server_port port{};
   if (impl_->context == nullptr || mg_get_server_ports(impl_->context, 1, &port) < 1) {
     if (impl_->context != nullptr) mg_stop(impl_->context);
-    throw Error(Errc::unavailable,
-                "cannot listen on " + listen +
-                    ": the port is in use or not permitted; choose another with --port");
+    throw Error(Errc::unavailable, "cannot listen on " + listen + ": " +
+                                       why_not_listening(options.host, options.port));
   }
   impl_->port = port.port;
   if (g_info_at.load() == 0) impl_->probe();
@@ -372,9 +406,8 @@ int Server::port() const {
 }
 
 std::string Server::url() const {
-  const bool v6 = impl_->options.host.find(':') != std::string::npos;
-  return "http://" + (v6 ? "[" + impl_->options.host + "]" : impl_->options.host) + ":" +
-         std::to_string(impl_->port);
+  const std::string& host = impl_->options.host;
+  return "http://" + (is_ipv6(host) ? "[" + host + "]" : host) + ":" + std::to_string(impl_->port);
 }
 
 bool is_loopback(const std::string& host) {

@@ -50,7 +50,7 @@ int most_sockets(const ServerOptions& options);
 
 class Server {
  public:
-  // Listens when the constructor returns. Errc::unavailable, naming the address, if it cannot.
+  // Listens when the constructor returns. Errc::unavailable, with the reason, if it cannot.
   Server(const ServerOptions& options, std::function<Response(Request&)> handler);
   // Accepts no new connections and waits until current requests are finished.
   ~Server();

@@ -170,7 +170,28 @@ TEST_CASE("a port in use is an error that names it") {
   options.port = server.port();
   const Error error = test::error_of([&] { Server second(options, echo); });
   CHECK(error.code() == Errc::unavailable);
-  CHECK(std::string(error.what()).find(std::to_string(server.port())) != std::string::npos);
+  CHECK_THAT(error.what(), Catch::Contains(std::to_string(server.port()) + ": the port is in use"));
+}
+
+TEST_CASE("a host that is no address does not blame the port") {
+  ServerOptions options;
+  options.host = "::1::";
+  CHECK_THROWS_WITH(Server(options, echo),
+                    Catch::Contains("no IP address") && !Catch::Contains("port"));
+}
+
+TEST_CASE("a server answers on IPv6, or says why it cannot") {
+  ServerOptions options;
+  options.host = "::1";
+  try {
+    const Server server(options, echo);
+    CHECK(Client().get(server.url() + "/x").status == 200);
+  } catch (const Error& error) {
+    CHECK_THAT(error.what(),
+               Catch::StartsWith("cannot listen on [::1]:0: ") &&
+                   ((Catch::Contains("without IPv6") && Catch::Contains("nginx")) ||
+                    Catch::Contains("does not have that address") || Catch::Contains("family")));
+  }
 }
 
 TEST_CASE("only addresses of the local host are loopback") {
