@@ -39,6 +39,8 @@ class Mirrors {
   const MirrorsOptions& options() const { return options_; }
   // The pauses of all downloads with options().client.
   const http::RateLimits& limits() const { return *options_.client.limits; }
+  // Whether fewer requests are worth more bytes, because a mirror limits their number severely.
+  bool saves_requests() const { return limits().are_costly(http::RateLimits::Clock::now()); }
 
   // Equal addresses count once.
   std::size_t size() const { return urls_.size(); }

@@ -113,7 +113,7 @@ fs::path RemoteStore::file_of(const Stored& wanted) const {
 std::vector<RemoteStore::Stored> RemoteStore::claim_neighbours(const Stored& wanted) const {
   under_way_.insert(wanted.name());
   std::vector<Stored> files{wanted};
-  const auto reach = mirrors_.limits().any_reached() ? kLimitedReach : kUsualReach;
+  const auto reach = mirrors_.saves_requests() ? kLimitedReach : kUsualReach;
   for (const std::uint32_t number : expected_.take_around(wanted.file, reach)) {
     Stored other = stored(number);
     if (under_way_.insert(other.name()).second) files.push_back(std::move(other));
@@ -209,7 +209,7 @@ void RemoteStore::expect(std::span<const std::uint32_t> sources) const {
 
 // For readers that do not say which sources they will need.
 void RemoteStore::expect_all_if_limited() const {
-  if (!mirrors_.limits().any_reached()) return;
+  if (!mirrors_.saves_requests()) return;
   {
     const std::lock_guard lock(mutex_);
     if (prefetches_ > 0 || std::exchange(expects_all_, true)) return;

@@ -13,6 +13,9 @@ namespace frag::http {
 
 using std::chrono::seconds;
 
+// Pauses are costly if they add up to this, and are forgotten after so long without one.
+constexpr seconds kCostlyPauses{10}, kPausesRemembered{600};
+
 bool is_rate_limit(const Answer& answer) {
   if (answer.status == 403) return header_of(answer.headers, "x-ratelimit-remaining") == "0";
   if (answer.status != 503) return answer.status == 429;
@@ -65,6 +68,8 @@ void RateLimits::refused(const std::string& url, const Answer& answer, Clock::ti
                       way_out);
   }
   if (is_new) ++pause.count;
+  if (now > pause.until + kPausesRemembered) pause.lost = {};
+  pause.lost += now + wait - std::max(now, pause.until);
   pause.until = now + wait;
   if (wait < kAlwaysTold && pause.told && now < *pause.told + kReminder) return;
   pause.told = now;
@@ -90,9 +95,11 @@ bool RateLimits::any_paused(Clock::time_point now) const {
                      [now](const auto& one) { return now < one.second.until; });
 }
 
-bool RateLimits::any_reached() const {
+bool RateLimits::are_costly(Clock::time_point now) const {
   const std::lock_guard lock(mutex_);
-  return !pauses_.empty();
+  return std::any_of(pauses_.begin(), pauses_.end(), [now](const auto& one) {
+    return one.second.lost >= kCostlyPauses && now <= one.second.until + kPausesRemembered;
+  });
 }
 
 }  // namespace frag::http

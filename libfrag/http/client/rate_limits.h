@@ -56,13 +56,14 @@ class RateLimits {
 
   Clock::time_point ask_again(const std::string& url) const;
   bool any_paused(Clock::time_point now) const;
-  // Whether any place has refused a request so far.
-  bool any_reached() const;
+  // Whether a place has lately imposed so much waiting that requests are worth saving.
+  bool are_costly(Clock::time_point now) const;
 
  private:
   struct Pause {
     int count = 0;  // without an answer in between
     Clock::time_point since{}, until{};
+    Clock::duration lost{};  // in all recent pauses
     std::optional<Clock::time_point> told{};
   };
 

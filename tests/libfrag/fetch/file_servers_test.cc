@@ -6,6 +6,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/signature.h"
+#include "libfrag/dataset/layout.h"
 #include "libfrag/fetch/mirror_copy.h"
 #include "libfrag/http/ranges.h"
 #include "tests/libfrag/fetch/fetch_bench.h"
@@ -123,17 +124,33 @@ TEST_CASE("a fetch waits for its only mirror, and leaves one that limits it for 
   CHECK(limited.store_requests() == (alone ? 2 : 1));
 }
 
-TEST_CASE("a reader of single sources gets their neighbours once the server limits requests") {
+TEST_CASE("a reader of single sources gets their neighbours once a limit has cost it much time") {
   test::FetchBench bench;
-  std::atomic<bool> on{false};
-  const FolderServer server(bench.dataset, limit_of(kFirstShard, 1, 1, on));
+  const FolderServer server(bench.dataset);
   const Mirrors mirrors({server.url()}, {});
-  on = true;
+  mirrors.options().client.limits->refused(server.url(), {429, {{"retry-after", "60"}}, ""},
+                                           Health::Clock::now() - std::chrono::seconds(60));
   FileCache cache(bench.dir / "cache", kUsualCacheBytes);
   const RemoteStore store(mirrors, cache);
   for (std::uint32_t source = 0; source < store.catalog().sources().size(); ++source)
     store.verify_pixels(source);
-  CHECK(server.store_requests() == 3);  // refused, the first source, all others
+  CHECK(server.store_requests() == 1);
+}
+
+TEST_CASE("one short pause adds no bytes to the sources that a reader wants") {
+  test::TempDir dir;
+  const std::atomic<bool> on{true};
+  const FolderServer server(test::small_dataset(dir, 2, 30), limit_of(kSourcesFile, 1, 1, on));
+  const Mirrors mirrors({server.url()}, {});
+  FileCache cache(dir / "cache", kUsualCacheBytes);
+  const RemoteStore store(mirrors, cache);
+  const std::vector<std::uint32_t> sources{0, 30, 59};
+  const std::uint64_t bytes = store.missing(sources).bytes;
+  std::optional<SourcePrefetch> prefetch;
+  if (GENERATE(true, false)) prefetch.emplace(store, sources);
+  for (const std::uint32_t source : sources) store.verify_pixels(source);
+  prefetch.reset();
+  CHECK(store.fetched_bytes() == bytes);
 }
 
 TEST_CASE("a wait for a mirror can be cancelled, and one of hours is refused") {
@@ -144,7 +161,7 @@ TEST_CASE("a wait for a mirror can be cancelled, and one of hours is refused") {
   const Mirrors mirrors({server.url()}, {});
   on = true;
   FetchOptions options = bench.options(FetchBy::sources);
-  options.cancelled = [&] { return !too_long && mirrors.limits().any_reached(); };
+  options.cancelled = [&] { return !too_long && mirrors.saves_requests(); };
   SampleFetcher fetcher(mirrors, options);
   const Error error =
       test::error_of([&] { bench.fetch_checked(fetcher, test::FetchBench::spec(50)); });

@@ -42,6 +42,20 @@ TEST_CASE("a time to come back counts by the server's clock") {
         10);
 }
 
+TEST_CASE("pauses are costly once they add up, and are forgotten in time") {
+  using std::chrono::seconds;
+  RateLimits limits({"http://one"}, {});
+  const auto pause_at = [&](seconds time) {
+    limits.refused("http://one/file", come_back_in(5), kFirstRefusal + time);
+    return limits.are_costly(kFirstRefusal + time);
+  };
+  CHECK_FALSE(pause_at(seconds(0)));
+  CHECK_FALSE(pause_at(seconds(1)));  // a request that was under way
+  CHECK(pause_at(seconds(100)));
+  CHECK_FALSE(limits.are_costly(kFirstRefusal + seconds(1000)));
+  CHECK_FALSE(pause_at(seconds(1000)));
+}
+
 TEST_CASE("limits are told from other refusals") {
   CHECK(is_rate_limit({429, {}, ""}));
   CHECK(is_rate_limit({503, {}, "<Error><Code>SlowDown</Code></Error>"}));
