@@ -105,7 +105,7 @@ class StorageTest(unittest.TestCase):
                 program("fragtrain", "fit", place, *fit, "-o", run)
                 self.assertEqual((run / "weights.safetensors").read_bytes(), weights)
 
-    def test_a_copy_survives_an_end_of_data_nodes_that_the_name_node_knows(self):
+    def test_a_copy_survives_the_end_of_a_data_node(self):
         copy = self.folder / "survivor.frag"
         rate = sum(file.stat().st_size for file in files_of(self.gels)) // 4
         with hdfs(self.folder / "dying") as (cluster, url):
@@ -118,6 +118,9 @@ class StorageTest(unittest.TestCase):
                 for node in (0, 0):  # which renumbers the others
                     print("kill", node, file=cluster.stdin, flush=True)
                     self.assertIn("stopped\n", cluster.stdout)
+            # The name node still sends two of three requests to the dead nodes.
+            for number in range(10):
+                program("frag", "mirror", in_hdfs(url), self.folder / f"later{number}.frag")
         self.assertEqual(copying.returncode, 0)
         self.assertIn("intact", program("frag", "verify", "--pixels", copy))
 

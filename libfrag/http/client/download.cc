@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/http/client/download.h"
 
+#include <netdb.h>
+#include <netinet/in.h>
+
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstring>
 #include <thread>
@@ -24,6 +28,19 @@ using Clock = std::chrono::steady_clock;
 constexpr std::uint64_t kBuffer = std::uint64_t{512} << 10;
 constexpr std::chrono::milliseconds kLongestSleep{100};  // between looks at `cancelled`
 
+// A name node knows its data nodes by IPv4 address. `server` is HOST or HOST:PORT.
+std::string address_of_node(const std::string& server) {
+  std::string host = server.substr(0, server.find(':'));
+  addrinfo wanted{}, *found = nullptr;
+  wanted.ai_family = AF_INET;
+  if (::getaddrinfo(host.c_str(), nullptr, &wanted, &found) != 0) return host;
+  std::array<char, INET_ADDRSTRLEN> text{};
+  ::getnameinfo(found->ai_addr, found->ai_addrlen, text.data(), text.size(), nullptr, 0,
+                NI_NUMERICHOST);
+  ::freeaddrinfo(found);
+  return text.data();
+}
+
 }  // namespace
 
 struct Downloader::Impl {
@@ -45,7 +62,7 @@ struct Downloader::Impl {
   Clock::time_point resume_at;  // because of the limit of bytes per second
 
   void start(const std::string& from, std::optional<ByteRange> part, std::uint64_t most,
-             const std::string& tag) {
+             const std::string& tag, const std::vector<std::string>& dead_nodes) {
     transfer.reset();
     url = from;
     range = part;
@@ -57,6 +74,8 @@ struct Downloader::Impl {
     CURL* easy = transfer.easy();
     if (!tag.empty()) append(headers, "If-Range: " + tag);
     request = file_request(url, range, options.bearer_token);
+    if (!dead_nodes.empty())
+      request.url += "&excludedatanodes=" + percent_encode(join(dead_nodes, ","));
     set_common(easy, request, options, headers);
     intake.begin(easy, range ? range->count : most);
     curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_body);
@@ -163,14 +182,35 @@ struct Downloader::Impl {
     }
   }
 
+  // Waits for the first bytes of an answer. A name node of HDFS redirects to a dead data node for
+  // ten minutes, so it is asked for another. Nodes that share an address are excluded at random.
+  void begin(const std::string& from, std::optional<ByteRange> part, std::uint64_t most,
+             const std::string& tag) {
+    constexpr int kMostRedirects = 20;
+    const bool is_hdfs = from.starts_with("webhdfs://") || from.starts_with("swebhdfs://");
+    const auto until = Clock::now() + 3 * options.connect_timeout;
+    std::vector<std::string> dead_nodes;
+    for (int attempt = 1;; ++attempt) {
+      try {
+        start(from, part, most, tag, dead_nodes);
+        return pump();
+      } catch (const Error& error) {
+        const std::string node = is_hdfs ? intake.other_host(from) : "";
+        if (node.empty() || error.code() != Errc::unavailable) throw;
+        if (attempt == kMostRedirects || Clock::now() > until) throw;
+        const std::string address = address_of_node(node);
+        if (std::ranges::count(dead_nodes, address) == 0) dead_nodes.push_back(address);
+      }
+    }
+  }
+
   // Repeats the request until the body begins, as long as the server says when or where to ask.
   void open(const std::string& from, std::optional<ByteRange> part, std::uint64_t most,
             const std::string& tag = "") {
     bool moved = false;
     while (true) {
       keep_pause(from);
-      start(from, part, most, tag);
-      pump();
+      begin(from, part, most, tag);
       const std::optional<Answer> answer = refusal();
       if (options.limits && answer && options.limits->waits_after(*answer)) {
         options.limits->refused(from, *answer, Clock::now());

@@ -40,7 +40,8 @@ class Downloader {
   // bytes, and waits for the response head. Drops the previous download. Errors are those of
   // Client::get, and: an AnswerError for a status other than 2xx, Errc::not_found if an FTP server
   // does not have the file, Errc::refused if a server answers a range request with something else,
-  // WaitTooLong (rate_limits.h). Follows S3 to the region that it names.
+  // WaitTooLong (rate_limits.h). Follows S3 to the region that it names, and passes over dead data
+  // nodes of HDFS.
   void open(const std::string& url, const ByteRange& range);
   void open(const std::string& url, std::uint64_t most);
 

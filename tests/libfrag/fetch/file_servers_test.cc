@@ -9,6 +9,7 @@
 #include "libfrag/dataset/layout.h"
 #include "libfrag/fetch/mirror_copy.h"
 #include "libfrag/http/ranges.h"
+#include "tests/libfrag/fetch/fault_proxy.h"
 #include "tests/libfrag/fetch/fetch_bench.h"
 #include "tests/libfrag/fetch/test_mirror.h"
 
@@ -27,6 +28,7 @@ class FolderServer {
         server_({}, [this](const http::Request& request) { return answer(request); }) {}
 
   std::string url() const { return server_.url(); }
+  int port() const { return server_.port(); }
   std::string hdfs_url() const { return "webhdfs" + url().substr(4); }
   int store_requests() const { return store_requests_; }
 
@@ -196,6 +198,27 @@ TEST_CASE("a fetch follows the name node that takes over") {
   active = 0;
   SampleFetcher fetcher(mirrors, bench.options(FetchBy::sources));
   CHECK(bench.fetch_checked(fetcher, test::FetchBench::spec(100)) == 100);
+}
+
+TEST_CASE("a copy passes over a dead data node that the name node prefers") {
+  test::FetchBench bench;
+  const FolderServer alive(bench.dataset);
+  const test::FaultProxy dead(alive.port(), test::Fault::cut, 1, 0);
+  // As with nodes that share an address, only some exclusions hit the right one.
+  std::atomic<int> exclusions{0};
+  const http::Server name_node({}, [&](const http::Request& request) {
+    const bool spared = request.param("excludedatanodes") == "127.0.0.1" && ++exclusions % 6 == 0;
+    http::Response response = http::Response::text("");
+    response.status = 307;
+    response.headers.emplace_back(
+        "Location", (spared ? alive.url() : dead.url()) + request.path +
+                        http::make_query({request.params.begin(), request.params.end()}));
+    return response;
+  });
+  copy_dataset(
+      Mirrors({"webhdfs" + name_node.url().substr(4)}, {}), bench.dir / "copy",
+      OtherDataset::refuse, [](auto) {}, [](auto) {});
+  CHECK(read_file(bench.dir / "copy" / kFirstShard) == read_file(bench.dataset / kFirstShard));
 }
 
 TEST_CASE("tiny images are rendered by the mirror for one sample, and cached for more") {
