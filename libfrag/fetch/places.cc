@@ -5,11 +5,11 @@
 #include <utility>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/file_cache.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/withdrawal_marks.h"
 #include "libfrag/export/shards/shard_store.h"
-#include "libfrag/fetch/file_cache.h"
 #include "libfrag/fetch/mirrors.h"
 #include "libfrag/fetch/remote_store.h"
 

@@ -3,8 +3,8 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/file_cache.h"
 #include "libfrag/base/folder_change.h"
-#include "libfrag/fetch/file_cache.h"
 
 namespace frag {
 namespace {

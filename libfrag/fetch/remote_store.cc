@@ -12,6 +12,7 @@
 #include "libfrag/dataset/shared_file.h"
 #include "libfrag/dataset/versions.h"
 #include "libfrag/fetch/at_once.h"
+#include "libfrag/fetch/withdrawals.h"
 
 namespace frag {
 namespace {
@@ -30,7 +31,7 @@ RemoteStore::RemoteStore(const Mirrors& mirrors, FileCache& cache, std::function
     : mirrors_(mirrors), cache_(cache), transfer_(mirrors, std::move(cancelled)) {
   if (!mirrors.has_tables()) return;
   const Marks marks = history_of(mirrors.dataset_json()).withdrawn;
-  cache.drop_withdrawn(marks);
+  forget_withdrawn_sources(marks, cache);
   heed_in_feature_cache(marks);
 }
 

@@ -20,8 +20,8 @@
 #include <thread>
 #include <vector>
 
+#include "libfrag/base/file_cache.h"
 #include "libfrag/dataset/source_store.h"
-#include "libfrag/fetch/file_cache.h"
 #include "libfrag/fetch/file_transfer.h"
 #include "libfrag/fetch/neighbours.h"
 

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <optional>
 
+#include "libfrag/base/file_cache.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
@@ -11,7 +12,6 @@
 #include "libfrag/dataset/features/withdrawn_features.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/withdrawn.h"
-#include "libfrag/fetch/file_cache.h"
 #include "libfrag/fetch/kept_results.h"
 #include "libfrag/fetch/private_folder.h"
 #include "libfrag/http/client/client.h"
@@ -79,10 +79,15 @@ std::uint64_t delete_features(const std::filesystem::path& root, const Marks& ma
 
 }  // namespace
 
+void forget_withdrawn_sources(const Marks& marks, const FileCache& cache) {
+  if (marks.empty()) return;
+  cache.drop_withdrawn([&](const auto& sha256) { return marks.contains(withdrawal_mark(sha256)); });
+}
+
 void forget_withdrawn_sources(const Marks& marks) {
   std::error_code absent;
   if (std::filesystem::exists(usual_cache_folder(), absent))
-    FileCache(usual_cache_folder(), kUsualCacheBytes).drop_withdrawn(marks);
+    forget_withdrawn_sources(marks, FileCache(usual_cache_folder(), kUsualCacheBytes));
   forget_withdrawn_results(marks);
 }
 

@@ -17,8 +17,12 @@
 
 namespace frag {
 
+class FileCache;
+
 // Deletes those images from the usual cache of sources, and from stopped predictions. Errc::io.
 void forget_withdrawn_sources(const Marks& marks);
+// The same for this cache alone.
+void forget_withdrawn_sources(const Marks& marks, const FileCache& cache);
 
 // The same, and their features from the usual folder and from `more_features`. Returns the number
 // of files of features that it has deleted.

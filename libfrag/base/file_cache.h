@@ -8,9 +8,9 @@
 #include <cstdint>
 #include <deque>
 #include <filesystem>
+#include <functional>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <string>
 
 namespace frag {
@@ -39,8 +39,8 @@ class FileCache {
                              const std::string& extension);
   // Removes a damaged file.
   void drop(const std::filesystem::path& file) const;
-  // Removes the files that have one of these marks (libfrag/dataset/withdrawn.h). Errc::io.
-  void drop_withdrawn(const std::set<std::string>& marks) const;
+  // Removes the files for whose SHA-256 this returns true. Errc::io.
+  void drop_withdrawn(const std::function<bool(const std::string&)>& is_withdrawn) const;
 
   std::uint64_t most_bytes() const { return most_bytes_; }
   // How many files it has looked at to learn the size of the folder.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/fetch/file_cache.h"
+#include "libfrag/base/file_cache.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -20,7 +20,6 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/user_cache.h"
-#include "libfrag/dataset/withdrawn.h"
 
 namespace frag {
 namespace {
@@ -155,13 +154,11 @@ void FileCache::drop(const fs::path& file) const {
   fs::remove(file, ignored);
 }
 
-void FileCache::drop_withdrawn(const std::set<std::string>& marks) const {
+void FileCache::drop_withdrawn(const std::function<bool(const std::string&)>& is_withdrawn) const {
   constexpr std::size_t kDigits = 64;
-  if (marks.empty()) return;
   std::error_code absent;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder_, absent)) {
-    if (!marks.contains(withdrawal_mark(entry.path().filename().string().substr(0, kDigits))))
-      continue;
+    if (!is_withdrawn(entry.path().filename().string().substr(0, kDigits))) continue;
     std::error_code error;
     fs::remove(entry.path(), error);
     if (error)

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/fetch/file_cache.h"
+#include "libfrag/base/file_cache.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
 #include <unistd.h>
 
 #include <catch2/catch.hpp>
+#include <thread>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
-#include "libfrag/fetch/at_once.h"
 #include "tests/support/support.h"
 
 using namespace frag;
@@ -49,7 +49,13 @@ TEST_CASE("caches that share a folder keep its limit together") {
     add_to(number % 3 == 0 ? one : two, number);
     REQUIRE(bytes_in(dir.path()) <= 5050);
   }
-  for_each_at_once(4, 400, [&](std::size_t i) { add_to(i % 2 == 0 ? one : two, 200 + i); });
+  std::vector<std::jthread> threads;
+  for (std::size_t t = 0; t < 4; ++t) {
+    threads.emplace_back([&, t] {
+      for (std::size_t i = t; i < 400; i += 4) add_to(t % 2 == 0 ? one : two, 200 + i);
+    });
+  }
+  threads.clear();
   CHECK(bytes_in(dir.path()) <= 5050);
   CHECK(bytes_in(dir.path()) >= 5000);
 }
