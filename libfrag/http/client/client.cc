@@ -6,6 +6,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
+#include "libfrag/http/client/connection.h"
 #include "libfrag/http/client/curl.h"
 #include "libfrag/http/client/url.h"
 
@@ -28,10 +29,13 @@ std::size_t on_body(char* data, std::size_t size, std::size_t count, void* user)
   curl_easy_getinfo(receiving.easy, CURLINFO_RESPONSE_CODE, &status);
   if (receiving.partial == nullptr || (status != 200 && status != 206))
     return receiving.intake.take(bytes, receiving.answer.body);
+  count_moved(bytes.size(), 0);
   if (!std::exchange(receiving.begun, true)) {
     const HeaderMap& headers = receiving.intake.headers();
     const auto tag = headers.find("etag");
-    if (status == 200) *receiving.partial = {{}, tag == headers.end() ? "" : tag->second};
+    if (status == 200) *receiving.partial = {};
+    if (receiving.partial->tag.empty() && tag != headers.end())
+      receiving.partial->tag = tag->second;
     if (const auto stated = headers.find("content-length"); stated == headers.end()) {
       receiving.intake.limit(Client::kMostAnswer);
     } else if (status == 200) {
@@ -56,6 +60,7 @@ std::size_t on_upload(char* buffer, std::size_t size, std::size_t count, void* u
   const std::size_t take = std::min(size * count, upload.rest.size());
   std::memcpy(buffer, upload.rest.data(), take);
   upload.rest.remove_prefix(take);
+  count_moved(0, take);
   return take;
 }
 
@@ -128,9 +133,11 @@ Answer Client::head(const std::string& url) {
 
 Answer Client::get_rest(const std::string& url, PartialBody& partial, std::uint64_t most) {
   CurlHeaders headers;
-  if (!partial.bytes.empty() && !partial.tag.empty()) {
-    append(headers, "Range: bytes=" + std::to_string(partial.bytes.size()) + "-");
-    append(headers, "If-Range: " + partial.tag);
+  if (partial.count > 0 || (!partial.bytes.empty() && !partial.tag.empty())) {
+    append(headers,
+           "Range: bytes=" + std::to_string(partial.first + partial.bytes.size()) + "-" +
+               (partial.count > 0 ? std::to_string(partial.first + partial.count - 1) : ""));
+    if (!partial.tag.empty()) append(headers, "If-Range: " + partial.tag);
   }
   return impl_->perform(
       url, std::move(headers), [](CURL*) {}, &partial, most);

@@ -50,8 +50,10 @@ class TooMuch : public Error {
 
 // A body that may take several attempts to receive.
 struct PartialBody {
-  std::string bytes;  // received so far, from the start of the body
+  std::string bytes;  // received so far, from `first` on
   std::string tag;    // the ETag of the body that the bytes belong to
+  // The part of the body that is wanted; a count of 0 stands for all from `first` on.
+  std::uint64_t first = 0, count = 0;
 };
 
 class Client {
@@ -73,9 +75,10 @@ class Client {
   Answer get(const std::string& url, const std::vector<std::string>& header_lines = {});
   Answer head(const std::string& url);
   // Requests the rest of a body by Range and If-Range and appends it to `partial`. If the server
-  // now has another body (200 instead of 206), `partial` starts over with that one. Bytes that
-  // arrived stay in `partial` even if this throws. Bodies of other statuses go into the Answer.
-  // TooMuch if the body has more than `most` bytes, or more than kMostAnswer without stating it.
+  // now has another body (200 instead of 206), `partial` starts over with all of that one. Bytes
+  // that arrived stay in `partial` even if this throws. Bodies of other statuses go into the
+  // Answer. TooMuch if the body has more than `most` bytes, or more than kMostAnswer without
+  // stating it.
   Answer get_rest(const std::string& url, PartialBody& partial, std::uint64_t most);
   Answer post_json(const std::string& url, const Json& body);
   Answer remove(const std::string& url);  // DELETE

@@ -2,6 +2,7 @@
 #include "libfrag/http/client/connection.h"
 
 #include <algorithm>
+#include <atomic>
 #include <filesystem>
 #include <initializer_list>
 #include <mutex>
@@ -14,6 +15,8 @@ namespace frag::http {
 namespace {
 
 using Clock = std::chrono::steady_clock;
+
+std::atomic<std::uint64_t> all_received{0}, all_sent{0};
 
 // The file that the first of the variables with a value names; empty if there is none. `option`
 // sets the first variable.
@@ -72,7 +75,17 @@ const Connection& connection() {
   return shared;
 }
 
+Moved moved_so_far() {
+  return {all_received, all_sent};
+}
+
+void count_moved(std::uint64_t received, std::uint64_t sent) {
+  all_received += received;
+  all_sent += sent;
+}
+
 std::chrono::nanoseconds pause_after(std::uint64_t bytes) {
+  count_moved(bytes, 0);
   const std::uint64_t rate = connection().rate;
   if (rate == 0) return {};
   static std::mutex mutex;

@@ -25,4 +25,11 @@ const Connection& connection();
 // Counts received bytes, and returns how long to wait before more may be received. Thread-safe.
 std::chrono::nanoseconds pause_after(std::uint64_t bytes);
 
+// The bytes of all files that this process has received and sent. Thread-safe.
+struct Moved {
+  std::uint64_t received = 0, sent = 0;
+};
+Moved moved_so_far();
+void count_moved(std::uint64_t received, std::uint64_t sent);
+
 }  // namespace frag::http
