@@ -33,7 +33,7 @@ frag_library(libfrag/weights USES libfrag/base O3 ALL)
 
 frag_library(libfrag/rounds
   USES libfrag/settings libfrag/weights
-  O3 aggregate dgc result_check result_reader rules/ tensor_changes)
+  O3 aggregate dgc result_check result_reader result_writer rules/ tensor_changes)
 
 frag_library(libfrag/secure_aggregation
   USES libfrag/http

@@ -20,21 +20,26 @@ void add_needs_of_training(const JobSpec& job, Abilities& needs) {
     needs.push_back((is_of_masks ? "masks." : "local.") + key +
                     (is_choice ? "=" + value.get<std::string>() : ""));
   }
-  needs.push_back("wire=" + to_json(job.compression).at("wire").get<std::string>());
+  const Compression least = job.compression.wire == Wire::bits ? Compression() : job.compression;
+  needs.push_back("wire=" + to_json(least).at("wire").get<std::string>());
   if (const LocalPull pull = local_pull(job.rule, job.local); pull.elastic || pull.proximal > 0)
     needs.push_back("rule=" + job.rule.name);
 }
 
 }  // namespace
 
+bool has_ability(const Abilities& worker, std::string_view ability) {
+  return std::ranges::find(worker, ability) != worker.end();
+}
+
 bool runs_calls(const Abilities& worker) {
-  return std::ranges::count(worker, kRunsCalls) > 0;
+  return has_ability(worker, kRunsCalls);
 }
 
 std::string unsuitability(const JobSpec& job, const Abilities& worker) {
   constexpr std::size_t kLongestList = 200;
   constexpr const char* kOtherWork = "it does not take this kind of work";
-  const auto has = [&](const std::string& one) { return std::ranges::count(worker, one) > 0; };
+  const auto has = [&](const std::string& one) { return has_ability(worker, one); };
   if (job.compute && !has(job.compute->kind)) return kOtherWork;
   if (job.hosted && !has(kReadsHosted))
     return runs_calls(worker) ? "it needs an invitation, and fragd on the aggregator's machine"

@@ -18,6 +18,15 @@ inline constexpr char kRunsCalls[] = "calls";
 
 bool runs_calls(const Abilities& worker);
 
+// It sends changes in bits. Without this, it takes part in such a job with whole weights.
+inline constexpr char kSendsBits[] = "wire=bits";
+// It measures its link if it is asked to.
+inline constexpr char kProbes[] = "probe";
+// It trains on images of its own, so no other worker can stand in for it.
+inline constexpr char kHasOwnData[] = "own_data";
+
+bool has_ability(const Abilities& worker, std::string_view ability);
+
 // Why the worker cannot take the job, as in "it does not support local.ema"; empty if it can.
 std::string unsuitability(const JobSpec& job, const Abilities& worker);
 

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <type_traits>
+#include <utility>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
@@ -12,7 +14,9 @@
 #include "libfrag/rounds/ordered_work.h"
 #include "libfrag/rounds/result_reader.h"
 #include "libfrag/rounds/rule_memory.h"
+#include "libfrag/rounds/rules/catalog.h"
 #include "libfrag/rounds/seen_mark.h"
+#include "libfrag/weights/few_bits.h"
 #include "libfrag/weights/weights_reader.h"
 
 namespace frag::rounds {
@@ -27,14 +31,14 @@ constexpr std::size_t kLargestBlock = std::size_t{64} << 10;
 constexpr std::size_t kSmallBlock = std::size_t{16} << 10;
 // The limit for all blocks of one thread, and the size to which blocks may shrink to stay below it.
 constexpr std::size_t kThreadMemory = std::size_t{8} << 20;
-constexpr std::size_t kSmallestBlock = 256;
+constexpr std::size_t kSmallestBlock = kNumbersOfBlock * sizeof(float);  // all are multiples of it
 // With more threads, disk and memory are the bottleneck.
 constexpr std::size_t kMostThreads = 4;
 
 std::size_t block_bytes(std::size_t results) {
   const std::size_t in_cache = std::clamp(kCacheShare / results, kSmallBlock, kLargestBlock);
   const std::size_t in_memory = std::max(kThreadMemory / results, kSmallestBlock);
-  return std::min(in_cache, in_memory) / 8 * 8;
+  return std::min(in_cache, in_memory) / kSmallestBlock * kSmallestBlock;
 }
 
 std::size_t thread_count(std::size_t wanted) {
@@ -80,10 +84,33 @@ struct Workspace {
   std::vector<std::vector<char>> memory;
 };
 
+// Makes the block's change one that has these bits, and returns its bytes. `unsent` is what earlier
+// steps have left, and gets what this one leaves.
+std::string round_change(const Block<float>& block, std::span<float> unsent, int bits) {
+  constexpr float kLargestChange = 1e30F;  // so that no scale overflows
+  for (std::size_t i = 0; i < unsent.size(); ++i) {
+    const float change = block.base[i] - block.next[i];
+    unsent[i] = std::clamp(unsent[i] + change, -kLargestChange, kLargestChange);
+  }
+  std::string blocks(bytes_in_bits(unsent.size(), bits), '\0');
+  round_to_bits(unsent, bits, blocks.data());
+  read_bits(blocks.data(), bits, block.next);
+  for (std::size_t i = 0; i < unsent.size(); ++i) {
+    unsent[i] -= block.next[i];
+    block.next[i] = block.base[i] - block.next[i];
+  }
+  return blocks;
+}
+
 class ServerStep {
  public:
-  ServerStep(const StepFiles& files, const Rule& rule, std::size_t threads)
-      : rule_(rule), base_(files.base), chunks_(chunks_of(base_.layout())), threads_(threads) {
+  ServerStep(const StepFiles& files, const Rule& rule, const Step& step, std::size_t threads)
+      : rule_(rule),
+        bits_(step.bits),
+        is_last_(step.number == step.last),
+        base_(files.base),
+        chunks_(chunks_of(base_.layout())),
+        threads_(threads) {
     if (files.results.empty())
       throw Error(Errc::internal, "a server step needs at least one result");
     const std::string why = not_weights(base_.layout());
@@ -91,20 +118,23 @@ class ServerStep {
     for (const auto& path : files.results) {
       results_.push_back(std::make_unique<ResultReader>(path, base_.layout()));
     }
-    if (const auto names = rule.memory(); !names.empty()) {
-      memory_.emplace(names, base_.layout(), files.memory, files.next_memory);
-    }
+    std::vector<std::string> names = rule.memory();
+    if (bits_ > 0) names.emplace_back("unsent");
+    if (!names.empty()) memory_.emplace(names, base_.layout(), files.memory, files.next_memory);
     out_.emplace(files.next);
+
+    int unrecorded = 0;
+    for (const auto& result : results_) unrecorded = std::max(unrecorded, result->unrecorded());
+    header_ = header_with_unrecorded(base_, unrecorded);
+    if (bits_ > 0 && !is_last_ && !files.step.empty() && header_ == base_.header())
+      begin_step(files.step);
   }
 
   Aggregated run() {
     Xxh3 digest;
-    int unrecorded = 0;
-    for (const auto& result : results_) unrecorded = std::max(unrecorded, result->unrecorded());
-    const std::string header = header_with_unrecorded(base_, unrecorded);
-    digest.update(header);
+    digest.update(header_);
     out_->resize(base_.layout().file_bytes);
-    out_->write_at(0, header);
+    out_->write_at(0, header_);
     const std::size_t largest = largest_chunk();
     const std::size_t bytes = std::min(block_bytes(results_.size()), largest);
     std::vector<Workspace> workspaces(threads_,
@@ -119,22 +149,30 @@ class ServerStep {
          .take = [&](std::size_t chunk,
                      std::size_t slot) { digest.update(bytes_of(chunks_[chunk], slots[slot])); }});
     if (memory_) memory_->commit();
+    if (step_) step_->commit();
     out_->commit();
     return {digest.hex(), base_.layout().file_bytes};
   }
 
  private:
+  void begin_step(const std::filesystem::path& file) {
+    places_in_step_ = {0};
+    for (const TensorInfo& tensor : base_.layout().tensors)
+      places_in_step_.push_back(places_in_step_.back() + bytes_in_step(tensor, bits_));
+    step_.emplace(file).resize(places_in_step_.back());
+  }
+
   const TensorInfo& tensor_of(const Chunk& chunk) const {
     return base_.layout().tensors[chunk.tensor];
   }
 
-  // Keeps the slots of small models small. A multiple of 8 bytes, like the blocks.
+  // Keeps the slots of small models small. A multiple of kSmallestBlock, like the blocks.
   std::size_t largest_chunk() const {
     std::size_t largest = 8;
     for (const Chunk& chunk : chunks_) {
       largest = std::max(largest, chunk.count * width_of(tensor_of(chunk).dtype));
     }
-    return (largest + 7) / 8 * 8;
+    return (largest + kSmallestBlock - 1) / kSmallestBlock * kSmallestBlock;
   }
 
   std::string_view bytes_of(const Chunk& chunk, const std::vector<char>& slot) const {
@@ -152,7 +190,21 @@ class ServerStep {
     } else {
       make_blocks<float>(chunk, space, slot, &Rule::parameter);
     }
-    out_->write_at(tensor.offset + chunk.first * width_of(tensor.dtype), bytes_of(chunk, slot));
+    const std::uint64_t within = chunk.first * width_of(tensor.dtype);
+    out_->write_at(tensor.offset + within, bytes_of(chunk, slot));
+    if (step_ && tensor.kind != TensorKind::fixed && !travels_in_bits(tensor))
+      step_->write_at(places_in_step_[chunk.tensor] + within, bytes_of(chunk, slot));
+  }
+
+  // The rule knows nothing of the last memory, which is not among those that it names.
+  void apply_bits(std::size_t tensor, const Block<float>& block) const {
+    const std::span<float> unsent = block.memory.back();
+    if (is_last_) {
+      for (std::size_t i = 0; i < unsent.size(); ++i) block.next[i] -= std::exchange(unsent[i], 0);
+      return;
+    }
+    const std::string blocks = round_change(block, unsent, bits_);
+    if (step_) step_->write_at(places_in_step_[tensor] + bytes_in_bits(block.first, bits_), blocks);
   }
 
   // Computes a chunk block by block.
@@ -179,6 +231,9 @@ class ServerStep {
       if (tensor.kind == TensorKind::parameter)
         read_memory(chunk.tensor, first, count, space, block.memory);
       (rule_.*handle)(block);
+      if constexpr (std::is_same_v<Number, float>) {
+        if (bits_ > 0 && travels_in_bits(tensor)) apply_bits(chunk.tensor, block);
+      }
       for (std::size_t m = 0; m < block.memory.size(); ++m) {
         memory_->write(chunk.tensor, m, first, block.memory[m]);
       }
@@ -194,18 +249,27 @@ class ServerStep {
   }
 
   const Rule& rule_;
+  const int bits_;
+  const bool is_last_;
   WeightsReader base_;
   std::vector<Chunk> chunks_;
   std::size_t threads_;
   std::vector<std::unique_ptr<ResultReader>> results_;
   std::optional<RuleMemory> memory_;
-  std::optional<AtomicFile> out_;
+  std::string header_;
+  std::optional<AtomicFile> out_, step_;
+  std::vector<std::uint64_t> places_in_step_;  // of each tensor
 };
 
 }  // namespace
 
 Aggregated aggregate(const StepFiles& files, const Rule& rule, std::size_t threads) {
-  return ServerStep(files, rule, thread_count(threads)).run();
+  return ServerStep(files, rule, {}, thread_count(threads)).run();
+}
+
+Aggregated aggregate(const StepFiles& files, const RuleSpec& rule, const Step& step,
+                     std::size_t threads) {
+  return ServerStep(files, *make_rule(rule, step), step, thread_count(threads)).run();
 }
 
 }  // namespace frag::rounds

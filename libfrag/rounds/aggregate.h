@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "libfrag/rounds/rule.h"
+#include "libfrag/rounds/rule_spec.h"
 
 namespace frag::rounds {
 
@@ -23,9 +24,11 @@ struct StepFiles {
   std::vector<std::filesystem::path> results;  // in the order of the rule's contributions
   std::filesystem::path next;                  // output
   // The rule's state from the last step (empty before the first: zeros) and after this one. Both
-  // are used only if Rule::memory() is not empty.
+  // are used only if Rule::memory() is not empty, or the steps have bits.
   std::filesystem::path memory = {};
   std::filesystem::path next_memory = {};
+  // Output: the step from `base` to `next` (few_bits.h). Empty: it is not needed.
+  std::filesystem::path step = {};
 };
 
 // The file that was written.
@@ -40,5 +43,11 @@ struct Aggregated {
 // if a file cannot be read or written; Errc::internal if there are no results. `threads` 0: one per
 // core, at most 4.
 Aggregated aggregate(const StepFiles& files, const Rule& rule, std::size_t threads = 0);
+
+// The same for a step of a job. If it has bits, the change of the rule is rounded to them before it
+// is applied, and the memory "unsent" carries the rest into the next step. Only the job's last step
+// is applied in full. There is no file of that step, nor of one that changes the header.
+Aggregated aggregate(const StepFiles& files, const RuleSpec& rule, const Step& step,
+                     std::size_t threads = 0);
 
 }  // namespace frag::rounds

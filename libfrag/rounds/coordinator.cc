@@ -15,6 +15,7 @@ Coordinator::Coordinator(Store& store, Clock clock) : store_(store), clock_(std:
   state_.apply(store_.load());
   leases_.restart(clock_());
   membership_.restart(clock_());
+  stragglers_.begin(state_.current);
   progress_ = clock_();
   Change shortened = change();
   rounds_.shorten_deadline(shortened);
@@ -58,6 +59,7 @@ void Coordinator::start(std::int64_t job) {
 void Coordinator::run() {
   progress_ = clock_();
   blocked_.reset();
+  stragglers_.begin(state_.current);
   ++openings_;
 }
 
@@ -98,6 +100,11 @@ void Coordinator::advance() {
     commit(passed);
     ++openings_;
   }
+  if (Change overdue = change(); stragglers_.look(overdue)) {
+    commit(overdue);
+    stragglers_.done_looking(now);
+    ++openings_;
+  }
   if (membership_.end_rests(now)) ++openings_;
   if (measurements_.end_claims(now)) ++openings_;
 }
@@ -114,6 +121,7 @@ void Coordinator::bury_dead() {
   if (!commit(buried)) return;
   for (const TaskRecord& task : buried.batch.tasks) leases_.end(task.id);
   ++openings_;
+  for (const TaskRecord& task : buried.batch.tasks) note_loss(task);
 }
 
 std::optional<Millis> Coordinator::next_due() const {
@@ -123,6 +131,7 @@ std::optional<Millis> Coordinator::next_due() const {
   };
   consider(membership_.next_end_of_rest());
   consider(measurements_.next_end_of_claim());
+  consider(stragglers_.next_look());
   consider(rounds_.deadline(leases_.grace()));
   if (state_.open_round() != nullptr) consider(leases_.next_end());
   return due;
@@ -178,7 +187,9 @@ JobStatus Coordinator::status(std::int64_t job, std::int64_t most_rounds) const 
     const Failure* failure =
         failures_.of(state_.job(job), *membership_.named(worker.name), clock_());
     if (failure != nullptr) worker.failure = failure->why;
+    worker.activity = roster_.activity_of(worker.name, worker.state == "training", job);
   }
+  status.links = limit_of_links(state_.job(job).spec, status);
   if (state_.job(job).state != JobState::queued) return status;
   status.ahead = std::ranges::find(queue(), job) - queue().begin();
   if (state_.unfinished_job() != nullptr) ++status.ahead;
@@ -235,6 +246,7 @@ Joined Coordinator::join(const std::string& name, const std::string& joined_by) 
   measurements_.give_up(joined.worker);
   membership_.end_rest(joined.worker);
   hear(joined.worker, 0);
+  for (const TaskRecord& given_up : joining.batch.tasks) note_loss(given_up);
   return joined;
 }
 
@@ -276,6 +288,7 @@ Offer<Lease> Coordinator::next_task(std::int64_t worker, Millis wait, const Abil
   hear(worker, wait);
   if (job == nullptr) return {};
   if (job->state == JobState::finished) return {OfferKind::finished, {}};
+  if (has_ability(can, kHasOwnData)) stragglers_.note_own_data();
   if (state_.open_round() == nullptr) return {};
   // A worker that already holds a task asks again if it never got the answer. It gets the same
   // task.
@@ -283,10 +296,21 @@ Offer<Lease> Coordinator::next_task(std::int64_t worker, Millis wait, const Abil
     leases_.renew(*task, clock_());
     return {OfferKind::task, parts_.lease_of(*task)};
   }
+  const auto is_idle = [this](std::int64_t other) { return this->is_idle(other); };
   const bool waits = job->state == JobState::paused || membership_.is_resting(worker) ||
                      parts_.has_done_enough(worker) || parts_.awaits_turn() ||
-                     failures_.is_barred(job->id, name_of_worker(worker));
+                     failures_.is_barred(job->id, name_of_worker(worker)) ||
+                     stragglers_.should_yield(worker, is_idle, clock_());
   return waits ? Offer<Lease>{} : grant(*job, worker);
+}
+
+// Whether the worker would take a part of the open round if it asked.
+bool Coordinator::is_idle(std::int64_t worker) const {
+  const auto record = state_.workers.find(worker);
+  return record != state_.workers.end() && record->second.job == state_.current &&
+         membership_.is_here(worker, clock_()) && !membership_.is_resting(worker) &&
+         leases_.held_by(worker) == nullptr && !parts_.has_done_enough(worker) &&
+         failures_.of(state_.job(state_.current), record->second, clock_()) == nullptr;
 }
 
 Offer<Lease> Coordinator::grant(const JobRecord& job, std::int64_t worker) {
@@ -299,6 +323,8 @@ Offer<Lease> Coordinator::grant(const JobRecord& job, std::int64_t worker) {
   const TaskRecord task = parts_.issue(granted, worker, *part, count, newest);
   commit(granted);
   leases_.renew(task, granted.now);
+  stragglers_.note_issued(task);
+  roster_.note_phase(name_of_worker(worker), "", granted.now);
   return {OfferKind::task, parts_.lease_of(task)};
 }
 
@@ -314,8 +340,7 @@ TaskRecord Coordinator::task_of(const std::string& id) {
   throw Error(Errc::not_found, "there is no task " + id);
 }
 
-double Coordinator::heartbeat(std::int64_t worker, const std::string& id,
-                              const std::string& trouble) {
+double Coordinator::heartbeat(std::int64_t worker, const std::string& id, const Beat& beat) {
   advance();
   hear(worker, 0);
   TaskRecord task = task_of(id);
@@ -336,14 +361,20 @@ double Coordinator::heartbeat(std::int64_t worker, const std::string& id,
     Change revived = change();
     revived.batch.tasks.push_back(task);
     commit(revived);
+    stragglers_.note_issued(task);
   }
   if (!held(task)) throw Error(Errc::refused, "the lease of task " + id + " is no longer held");
   leases_.renew(task, clock_());
-  if (trouble.empty()) {
-    failures_.clear(task.job, name_of_worker(worker), FailureKind::retrying);
+  const std::string name = name_of_worker(worker);
+  roster_.note_phase(name, beat.phase, clock_());
+  if (beat.trouble.empty()) {
+    failures_.clear(task.job, name, FailureKind::retrying);
   } else {
-    note_failure(task.job, name_of_worker(worker), {FailureKind::retrying, trouble});
+    note_failure(task.job, name, {FailureKind::retrying, beat.trouble});
   }
+  Change stuck = change();
+  stragglers_.note_beat(stuck, task, beat);
+  if (commit(stuck)) ++openings_;
   return state_.jobs.at(task.job).spec.lease_s;
 }
 
@@ -448,6 +479,8 @@ Verdict Coordinator::accept(std::int64_t worker, const std::string& id,
   commit(accepted);
   if (again) return Verdict::again;
   screening_.add(accepted.batch.tasks.front());
+  if (result.report.dataset == kOwnDataset) stragglers_.note_own_data();
+  stragglers_.note_accepted(accepted.batch.tasks.front());
   progress_ = accepted.now;
   blocked_.reset();
   failures_.clear(task.job, name_of_worker(worker));

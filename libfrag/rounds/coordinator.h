@@ -4,15 +4,16 @@
 //
 // The coordinator combines the classes in coordination/, each of which guarantees the invariants in
 // its header: Jobs, Rounds, Places and Acceptance decide over the records, Parts, Leases and
-// Membership over workers, Failures over those that fail, Measurements over evaluators; Retention
-// decides which files are deleted, and JobReport and Roster make statuses. The coordinator owns the
-// records and writes them to the store. Every change is one Batch, which is stored before it is
-// applied in memory, so a call that throws Errc::io has changed nothing and can be repeated.
+// Membership over workers, Failures over those that fail, Stragglers over slow ones, Measurements
+// over evaluators; Retention decides which files are deleted, and JobReport and Roster make
+// statuses. The coordinator owns the records and writes them to the store. Every change is one
+// Batch, which is stored before it is applied in memory, so a call that throws Errc::io has changed
+// nothing and can be repeated.
 //
 //   job     awaiting_weights --open()--> open <--> paused, either --> finished
 //           in the queue: awaiting_weights --open()--> queued --start()--> open
 //   round   open --accept() of the deciding result--> closing --close()--> closed
-//   part    free -> leased -> accepted; free again if its lease dies or outlives the deadline,
+//   part    free -> leased -> accepted; free again if its lease dies or becomes overdue,
 //           or if its result is refused
 //
 // With an asynchronous rule, a round is one server step, made of the next JobSpec::needed()
@@ -47,6 +48,7 @@
 #include "libfrag/rounds/coordination/rounds.h"
 #include "libfrag/rounds/coordination/screening.h"
 #include "libfrag/rounds/coordination/speeds.h"
+#include "libfrag/rounds/coordination/stragglers.h"
 #include "libfrag/rounds/coordination/usual_norm.h"
 #include "libfrag/rounds/messages.h"
 #include "libfrag/rounds/state.h"
@@ -143,8 +145,7 @@ class Coordinator {
   bool has_delivered(std::int64_t worker) const { return parts_.has_delivered(worker); }
   // Renews a lease and returns its length in seconds. Also revives a dead lease if its part is
   // still free. Refused if the lease is lost.
-  // `trouble` says why the worker cannot begin or continue so far.
-  double heartbeat(std::int64_t worker, const std::string& task, const std::string& trouble = {});
+  double heartbeat(std::int64_t worker, const std::string& task, const Beat& beat = {});
   // Frees the task's part at once, for a worker that cannot finish it. Does nothing if the worker
   // no longer holds the task. Without a `failure`, the worker has only left.
   void give_up(std::int64_t worker, const std::string& task, const std::string& failure = {},
@@ -158,6 +159,12 @@ class Coordinator {
   std::string reason_to_make_way();
 
   void describe(std::int64_t worker, const Machine& machine);
+  // Notes what the worker has spent on its last task, and its link, as far as `told` has them.
+  void note_activity(std::int64_t worker, const Activity& told);
+  // Whether the worker can measure its link, and has not told it lately.
+  bool lacks_link(std::int64_t worker) const;
+  // Of the workers that are here and read owners' copies; nullopt for one that lacks_link().
+  std::vector<std::optional<Link>> links() const;
   void note_absence(const std::string& name, const Machine& machine, Absence absence);
   std::vector<GridWorker> grid_workers() const;
   // Empty if the worker's record has been removed.
@@ -193,8 +200,8 @@ class Coordinator {
   // version stays. Errc::not_found for an unknown version.
   void measured(std::int64_t worker, const Measurement& measurement);
 
-  // Applies the passage of time: leases die, rounds are extended. Every call about tasks does this
-  // first.
+  // Applies the passage of time: leases die or become overdue, rounds are extended. Every call
+  // about tasks does this first.
   void advance();
   // When advance() next has work to do, as far as is known now.
   std::optional<Millis> next_due() const;
@@ -276,6 +283,8 @@ class Coordinator {
   Offer<Lease> grant(const JobRecord& job, std::int64_t worker);
   const WeightsRecord& weights_of(std::int64_t version) const;
   void bury_dead();
+  void note_loss(const TaskRecord& task);
+  bool is_idle(std::int64_t worker) const;
 
   Store& store_;
   const Clock clock_;
@@ -287,6 +296,7 @@ class Coordinator {
   Measurements measurements_{state_};
   Roster roster_{state_, membership_};
   Failures failures_{state_, leases_, membership_, roster_};
+  Stragglers stragglers_{state_};
   UsualNorm usual_norm_{state_, store_};
   Screening screening_{state_, store_};
   Traffic traffic_;  // since the last round was closed

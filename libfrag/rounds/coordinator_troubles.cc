@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The coordinator's part about workers that fail or rest, and jobs that no worker can do.
+// The coordinator's part about workers that fail or rest, their links, and jobs that no worker can
+// do.
 #include <algorithm>
 
 #include "libfrag/base/unicode.h"
+#include "libfrag/rounds/abilities.h"
 #include "libfrag/rounds/coordinator.h"
 #include "libfrag/rounds/millis.h"
 
@@ -25,6 +27,17 @@ void Coordinator::note_failure(std::int64_t job, const std::string& name, Failur
     commit(told);
   }
   failures_.note(job, name, std::move(failure));
+}
+
+// A process that crashes cannot say why, and its successor would take the same task.
+void Coordinator::note_loss(const TaskRecord& task) {
+  const std::string name = name_of_worker(task.worker);
+  if (!failures_.count_loss(task.job, name)) return;
+  note_failure(task.job, name,
+               {.why = "it has fallen silent or started again in " +
+                       std::to_string(Failures::kLossesOfFailure) +
+                       " tasks in a row; its own output may show a crash, or a lack of memory",
+                .took = clock_() - task.issued});
 }
 
 void Coordinator::bar(std::int64_t job, const std::string& name, const std::string& why) {
@@ -74,6 +87,30 @@ void Coordinator::describe(std::int64_t worker, const Machine& machine) {
   roster_.describe(state_.workers.at(worker).name, machine, clock_());
 }
 
+void Coordinator::note_activity(std::int64_t worker, const Activity& told) {
+  const WorkerRecord& record = state_.workers.at(worker);
+  if (told.spent) roster_.note_spent(record.name, record.job, *told.spent, clock_());
+  if (told.link) roster_.note_link(record.name, *told.link, clock_());
+}
+
+bool Coordinator::lacks_link(std::int64_t worker) const {
+  const Abilities* can = membership_.abilities_of(worker);
+  return can != nullptr && has_ability(*can, kProbes) &&
+         !roster_.knows_link(name_of_worker(worker), clock_());
+}
+
+std::vector<std::optional<Link>> Coordinator::links() const {
+  std::vector<std::optional<Link>> links;
+  for (const auto& [id, worker] : state_.workers) {
+    const Abilities* can = membership_.abilities_of(id);
+    if (can == nullptr || !has_ability(*can, kReadsHosted) || !membership_.is_here(id, clock_()))
+      continue;
+    const std::optional<Link> link = roster_.activity_of(worker.name, false).link;
+    if (link || lacks_link(id)) links.push_back(link);
+  }
+  return links;
+}
+
 void Coordinator::note_absence(const std::string& name, const Machine& machine, Absence absence) {
   roster_.note_absence(name, std::move(absence), clock_());
   roster_.describe(name, machine, clock_());
@@ -88,6 +125,7 @@ std::vector<GridWorker> Coordinator::grid_workers() const {
         leases_.held_by(record.id) != nullptr || measurements_.measures(record.id, now);
     worker.state = failure != nullptr ? "failing" : works ? "working" : "waiting";
     if (failure != nullptr) worker.reason = failure->why;
+    worker.activity = roster_.activity_of(record.name, leases_.held_by(record.id) != nullptr);
   });
 }
 

@@ -6,10 +6,11 @@
 namespace frag::rounds {
 namespace {
 
-// As a share of a version. Results with dgc or adapters are far smaller than one.
+// As a share of a version. Results with dgc, bits or adapters are far smaller than one.
 double least_size_of_result(const JobSpec& spec) {
-  if (spec.local.adapters > 0 || spec.compression.wire == Wire::dgc) return 0;
-  return spec.compression.wire == Wire::fp16 ? 0.5 : 1;
+  const Wire wire = spec.compression.wire;
+  if (spec.local.adapters > 0 || wire == Wire::dgc || wire == Wire::bits) return 0;
+  return wire == Wire::fp16 ? 0.5 : 1;
 }
 
 }  // namespace

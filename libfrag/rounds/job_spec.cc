@@ -18,7 +18,7 @@ constexpr std::int64_t kMostLeast = 4096;
 // The names in JSON, in the order of the enums.
 constexpr const char* kBelowQuorumWords[] = {"extend", "close", "pause"};
 constexpr const char* kWorkWords[] = {"equal", "speed"};
-constexpr const char* kWireWords[] = {"fp32", "fp16", "dgc"};
+constexpr const char* kWireWords[] = {"fp32", "fp16", "dgc", "bits"};
 
 template <class Enum, std::size_t count>
 const char* word_of(const char* const (&words)[count], Enum value) {
@@ -101,28 +101,31 @@ void check_evaluation(const JobSpec& job) {
 // fraction could make a result longer than the aggregator accepts.
 constexpr double kMostSparse = 0.3;
 
+// Refuses settings that do not work with `dgc` or `bits`.
+void check_lossy(const JobSpec& job, bool elastic) {
+  const std::string wire = "\"" + std::string(word_of(kWireWords, job.compression.wire)) + "\"";
+  if (elastic) {
+    refuse("rule \"" + job.rule.name +
+           "\" moves worker and server by the same amount, but \"wire\": " + wire +
+           " would send only a part of it: use \"fp32\" or \"fp16\"");
+  }
+  if (job.local.state == OptimizerState::mean) {
+    refuse("key \"state\" is \"mean\", which sends the optimizer's state in full, but " + wire +
+           " sends little: use \"worker\"");
+  }
+  if (job.local.ema > 0) {
+    refuse("key \"ema\" sends the moving average of the weights in full, but " + wire +
+           " sends little: leave out one of the two");
+  }
+}
+
 // Refuses settings that do not work with `dgc`.
-void check_dgc(const JobSpec& job, bool elastic) {
+void check_dgc(const JobSpec& job) {
   const std::string& rule = job.rule.name;
   if (rule == "median" || rule == "trimmed_mean") {
     refuse("rule \"" + rule +
            "\" does not work with \"wire\": \"dgc\", because few of its results change the same "
            "element: use \"fp32\" or \"fp16\", or another rule");
-  }
-  if (elastic) {
-    refuse("rule \"" + rule +
-           "\" moves worker and server by the same amount, but \"wire\": \"dgc\" would send only a "
-           "part of it: use \"fp32\" or \"fp16\"");
-  }
-  if (job.local.state == OptimizerState::mean) {
-    refuse(
-        "key \"state\" is \"mean\", which sends the optimizer's state in full, but \"dgc\" sends "
-        "little: use \"worker\"");
-  }
-  if (job.local.ema > 0) {
-    refuse(
-        "key \"ema\" sends the moving average of the weights in full, but \"dgc\" sends little: "
-        "leave out one of the two");
   }
   if (job.compression.ratio > kMostSparse) {
     refuse(
@@ -198,7 +201,11 @@ void check_job(const JobSpec& job) {
         "\"work\": \"speed\" has no effect if \"steps\" of \"local\" gives all tasks the same "
         "length: use \"epochs\", or \"work\": \"equal\"");
   }
-  if (job.compression.wire == Wire::dgc) check_dgc(job, elastic);
+  const Wire wire = job.compression.wire;
+  if (wire == Wire::dgc || wire == Wire::bits) check_lossy(job, elastic);
+  if (wire == Wire::dgc) check_dgc(job);
+  if (job.repeat_after > 0 && job.repeat_after < kLeastRepeatAfter)
+    refuse("key \"repeat_after\" would repeat ordinary tasks: use 1.25 or more, or 0 for never");
   if (job.local.ema > 0) check_ema(job);
   check_norm_limit(job);
 }
@@ -267,6 +274,7 @@ RuleSpec rule_from_json(const Json& json, const std::string& what) {
 
 Json to_json(const Compression& compression) {
   Json json{{"wire", word_of(kWireWords, compression.wire)}};
+  if (compression.wire == Wire::bits) json["bits"] = compression.bits;
   if (compression.wire == Wire::dgc) {
     json["ratio"] = compression.ratio;
     json["momentum"] = compression.momentum;
@@ -280,7 +288,8 @@ Json to_json(const Compression& compression) {
 
 Compression compression_from_json(const Json& json, const std::string& what) {
   const Fields fields(json, what);
-  fields.refuse_others({"wire", "ratio", "momentum", "warmup", "ternary", "decay", "least"});
+  fields.refuse_others(
+      {"wire", "ratio", "momentum", "warmup", "ternary", "decay", "least", "bits"});
   Compression compression;
   if (fields.has("wire")) compression.wire = fields.word<Wire>("wire", kWireWords);
   if (fields.has("ratio")) compression.ratio = fields.number("ratio", 1e-6, 1);
@@ -289,6 +298,7 @@ Compression compression_from_json(const Json& json, const std::string& what) {
   if (fields.has("ternary")) compression.ternary = fields.truth("ternary");
   if (fields.has("decay")) compression.decay = fields.number("decay", 0, 1);
   if (fields.has("least")) compression.least = fields.integer("least", 1, kMostLeast);
+  if (fields.has("bits")) compression.bits = static_cast<int>(fields.integer("bits", 1, 2));
   return compression;
 }
 
@@ -317,6 +327,7 @@ Json to_json(const JobSpec& job) {
   if (!job.module_sha256.empty()) json["module_sha256"] = job.module_sha256;
   if (job.compute) json["compute"] = to_json(*job.compute);
   if (job.hosted) json["hosted"] = true;
+  if (job.repeat_after != kUsualRepeatAfter) json["repeat_after"] = job.repeat_after;
   if (!job.calls.is_null()) json["calls"] = job.calls;
   if (job.continued) json["continued"] = true;
   if (job.evaluation) json["evaluation"] = to_json(*job.evaluation);
@@ -337,7 +348,7 @@ JobSpec stored_job_spec_from_json(const Json& json) {
                         "below_quorum", "at_least",    "work",          "local",      "sample",
                         "rule",         "compression", "evaluation",    "stop",       "norm_limit",
                         "norm_factor",  "keep",        "keep_weights",  "compute",    "hosted",
-                        "continued",    "calls"});
+                        "continued",    "calls",       "repeat_after"});
   JobSpec job;
   job.name = fields.filled_text("name");
   job.model = fields.filled_text("model");
@@ -354,6 +365,7 @@ JobSpec stored_job_spec_from_json(const Json& json) {
   }
   if (fields.has("at_least")) job.at_least = fields.integer("at_least", 1, 10'000);
   if (fields.has("work")) job.work = fields.word<Work>("work", kWorkWords);
+  if (fields.has("repeat_after")) job.repeat_after = fields.number("repeat_after", 0, 1000);
   if (fields.has("local")) job.local = local_of_job(fields.at("local"), job.rounds);
   if (fields.has("sample")) job.sample = sample_spec_from_json(fields.at("sample"));
   fix_holdout(job.sample);

@@ -36,6 +36,7 @@ enum class Wire {
   fp32,
   fp16,  // half precision, rounded to nearest even
   dgc,   // deep gradient compression: only the largest entries (dgc.h)
+  bits,  // one or two bits per weight, also from the aggregator to the workers (few_bits.h)
 };
 
 struct Compression {
@@ -53,6 +54,11 @@ struct Compression {
   // longer fits weights that have moved far since.
   double decay = 1;
   std::int64_t least = 1;  // entries of each tensor, whatever the fraction
+  // For Wire::bits: 1 or 2. With 1, a worker adds what rounding has left to its next change.
+  int bits = 2;
+
+  // Those in which the aggregator's steps travel; 0 if it sends whole versions.
+  int bits_of_steps() const { return wire == Wire::bits ? bits : 0; }
 
   bool operator==(const Compression&) const = default;
 };
@@ -87,6 +93,8 @@ struct Computation {
 using Abilities = std::vector<std::string>;
 inline constexpr char kReadsHosted[] = "hosted";
 
+inline constexpr double kUsualRepeatAfter = 2, kLeastRepeatAfter = 1.25;
+
 struct JobSpec {
   std::string name;
   std::string model;                 // a name listed by `fragtrain models`, or "torchscript"
@@ -101,6 +109,8 @@ struct JobSpec {
   BelowQuorum below_quorum = BelowQuorum::extend;
   std::int64_t at_least = 1;  // results that BelowQuorum::close needs to close a round
   Work work = Work::equal;
+  // Another worker may repeat a task that takes this many times the usual; 0: never (stragglers.h).
+  double repeat_after = kUsualRepeatAfter;
   TrainSpec local;
   // The aggregator sets round, part and parts. part_weights is empty or has `nodes` rows.
   // holdout_round is set, so that a holdout is the same in all rounds.

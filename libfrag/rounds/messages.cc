@@ -79,10 +79,22 @@ RoundTotals round_totals_from_json(const Json& json) {
   return totals;
 }
 
+Json with_activity(Json worker, const Activity& activity) {
+  worker["phase"] = activity.phase;
+  worker["spent"] = activity.spent ? to_json(*activity.spent) : Json();
+  worker["link"] = activity.link ? to_json(*activity.link) : Json();
+  return worker;
+}
+
 Json to_json(const WorkerStatus& worker) {
-  return Json{{"name", worker.name},      {"state", worker.state}, {"taken", worker.taken},
-              {"late", worker.late},      {"speed", worker.speed}, {"heard", worker.heard},
-              {"failure", worker.failure}};
+  return with_activity(Json{{"name", worker.name},
+                            {"state", worker.state},
+                            {"taken", worker.taken},
+                            {"late", worker.late},
+                            {"speed", worker.speed},
+                            {"heard", worker.heard},
+                            {"failure", worker.failure}},
+                       worker.activity);
 }
 
 WorkerStatus worker_status_from_json(const Json& json) {
@@ -95,6 +107,7 @@ WorkerStatus worker_status_from_json(const Json& json) {
   if (fields.has("speed")) worker.speed = fields.number("speed", 0, 1e12);
   if (fields.has("heard")) worker.heard = fields.number("heard", 0, 1e12);
   if (fields.has("failure")) worker.failure = fields.text("failure");
+  worker.activity = activity_in(json);
   return worker;
 }
 
@@ -157,6 +170,7 @@ Json to_json(const Lease& lease) {
   if (!lease.calls.is_null()) json["calls"] = lease.calls;
   if (lease.hosted) json["hosted"] = true;
   if (!lease.weights_digest.empty()) json["weights_digest"] = lease.weights_digest;
+  add_travel(json, lease.travel);
   return json;
 }
 
@@ -169,6 +183,7 @@ Lease lease_from_json(const Json& json) {
   lease.part = fields.count("part");
   lease.weights = fields.count("weights");
   if (fields.has("weights_digest")) lease.weights_digest = fields.text("weights_digest");
+  lease.travel = travel_in(json);
   lease.lease_s = fields.number("lease_s", 0, 1e6);
   lease.model = fields.text("model");
   if (fields.has("module_sha256")) lease.module_sha256 = fields.digest("module_sha256");
@@ -223,6 +238,7 @@ Json to_json(const EvaluationLease& lease) {
                                {"sample", sample}},
                           lease.module_sha256);
   if (!lease.weights_digest.empty()) json["weights_digest"] = lease.weights_digest;
+  add_travel(json, lease.travel);
   return json;
 }
 
@@ -233,6 +249,7 @@ EvaluationLease evaluation_lease_from_json(const Json& json) {
   lease.round = fields.count("round");
   lease.weights = fields.count("weights");
   if (fields.has("weights_digest")) lease.weights_digest = fields.text("weights_digest");
+  lease.travel = travel_in(json);
   lease.lease_s = fields.number("lease_s", 0, 1e6);
   lease.model = fields.text("model");
   if (fields.has("module_sha256")) lease.module_sha256 = fields.digest("module_sha256");
@@ -279,13 +296,24 @@ std::string shown_state(const JobStatus& status) {
 }
 
 Json to_json(const GridWorker& worker) {
-  return Json{{"name", worker.name},
-              {"state", worker.state},
-              {"reason", worker.reason},
-              {"system", worker.machine.system},
-              {"device", worker.machine.device},
-              {"speed", worker.speed},
-              {"heard", worker.heard}};
+  return with_activity(Json{{"name", worker.name},
+                            {"state", worker.state},
+                            {"reason", worker.reason},
+                            {"system", worker.machine.system},
+                            {"device", worker.machine.device},
+                            {"speed", worker.speed},
+                            {"heard", worker.heard}},
+                       worker.activity);
+}
+
+Activity activity_in(const Json& worker) {
+  Activity activity;
+  activity.phase = json_get_or<std::string>(worker, "phase", "", "worker status");
+  if (const Json spent = worker.value("spent", Json()); !spent.is_null())
+    activity.spent = spent_from_json(spent);
+  if (const Json link = worker.value("link", Json()); !link.is_null())
+    activity.link = link_from_json(link);
+  return activity;
 }
 
 Json to_json(const JobStatus& status) {
@@ -297,6 +325,7 @@ Json to_json(const JobStatus& status) {
               {"trouble", status.trouble},
               {"stranded", status.stranded},
               {"shortage", status.shortage},
+              {"links", status.links},
               {"owner", status.owner},
               {"identity", status.identity},
               {"ahead", status.ahead},
@@ -322,6 +351,7 @@ JobStatus job_status_from_json(const Json& json) {
   if (fields.has("reason")) status.reason = fields.text("reason");
   if (fields.has("trouble")) status.trouble = fields.text("trouble");
   if (fields.has("shortage")) status.shortage = fields.text("shortage");
+  if (fields.has("links")) status.links = fields.text("links");
   if (fields.has("stranded")) status.stranded = fields.text("stranded");
   if (fields.has("identity")) status.identity = fields.text("identity");
   if (fields.has("owner")) status.owner = fields.text("owner");

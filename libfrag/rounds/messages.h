@@ -25,6 +25,7 @@
 //                                         | 409 measured, or another worker's
 //   PUT  /v1/evaluations/{V}             Measurement -> 200
 //   GET  /v1/weights/{V}                 -> 200 safetensors with a strong ETag
+//   GET  /v1/weights/{V}?since=B         -> 200 the steps from B to V | 410 not kept
 //
 // Calls about tasks and evaluations have the header "Authorization: Bearer T".
 //
@@ -41,6 +42,7 @@
 
 #include "libfrag/base/json.h"
 #include "libfrag/rounds/job_spec.h"
+#include "libfrag/rounds/link_messages.h"
 #include "libfrag/rounds/round_counts.h"
 
 namespace frag::rounds {
@@ -100,6 +102,7 @@ struct Lease {
   std::optional<Computation> compute = {};  // with its own part alone
   bool hosted = false;                      // as in JobSpec
   Json calls = {};                          // the same, only for workers that run them
+  Travel travel = {};
 
   // How many samples the partition has drawn, with this one. The first sample of even batches has
   // round 0, as in `fragtrain fit`; otherwise it has round 1.
@@ -126,6 +129,7 @@ struct EvaluationLease {
   SampleSpec sample;
   bool averaged = false;       // the version holds moving averages, which are to be measured
   std::string weights_digest;  // as in Lease
+  Travel travel = {};
 };
 
 Json to_json(const EvaluationLease& lease);
@@ -166,6 +170,13 @@ struct RoundTotals : RoundCounts {
   void add(const RoundStatus& round);
 };
 
+// What a worker says about its time.
+struct Activity {
+  std::string phase;           // as in Beat, while it holds a task
+  std::optional<Spent> spent;  // on its newest task
+  std::optional<Link> link;
+};
+
 struct WorkerStatus {
   std::string name;
   // "waiting" | "training" | "measuring" | "left" (its job has ended) | "gone" (silent)
@@ -175,6 +186,7 @@ struct WorkerStatus {
   double speed = 0;  // fragments per second of its newest result, over the whole lease; 0 before
   double heard = 0;  // seconds since the worker was last heard from
   std::string failure = {};  // why it cannot do this job's tasks; empty if it can
+  Activity activity = {};
 };
 
 // What a worker says about its machine; either may be empty.
@@ -191,9 +203,12 @@ struct GridWorker {
   std::string reason = {};  // why it rests or fails
   double speed = 0;         // as in WorkerStatus, of its newest result in any job
   double heard = 0;         // the same
+  Activity activity = {};
 };
 
 Json to_json(const GridWorker& worker);
+// Of a GridWorker or a WorkerStatus.
+Activity activity_in(const Json& worker);
 
 // Begins the reason of a job that was stopped because all of its workers fail.
 inline constexpr char kNobodyCan[] = "because no worker can do it: ";
@@ -232,6 +247,7 @@ struct JobStatus {
   std::string stranded = {};  // why an open job makes no progress; empty if it does
   std::string shortage = {};  // why workers that are here do not fill its nodes; may be empty
   std::string identity = {};  // as in JobRecord
+  std::string links = {};     // says so if transfers take most of the workers' time; else empty
 };
 
 // The job's state for people: "stopped" for a job that was stopped.

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "libfrag/rounds/result_reader.h"
+#include "libfrag/weights/few_bits.h"
 #include "libfrag/weights/safetensors.h"
 
 namespace frag::rounds {
@@ -75,9 +76,16 @@ std::string layout_mismatch(const TensorLayout& result, const TensorLayout& base
     sparse = true;
     if (std::string why = sparse_mismatch(given, form, base); !why.empty()) return why;
   }
+  const bool in_bits = !sparse && given.contains(kSparseBits);
+  if (in_bits) {
+    const TensorInfo& blocks = *given.extract(kSparseBits).mapped();
+    const TensorInfo wanted{kSparseBits, DType::u8, TensorKind::index,
+                            shape_in_bits(base, bits_of(blocks))};
+    if (std::string why = tensor_mismatch(blocks, wanted); !why.empty()) return why;
+  }
   for (const TensorInfo& wanted : base.tensors) {
     const auto found = given.find(wanted.name);
-    if (sparse && travels_sparsely(wanted)) {
+    if ((sparse && travels_sparsely(wanted)) || (in_bits && travels_in_bits(wanted))) {
       if (found != given.end())
         return tensor_named(wanted.name) + " is there although the sparse tensors replace it";
       continue;

@@ -8,6 +8,7 @@
 #include <map>
 #include <span>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "libfrag/base/error.h"
@@ -16,6 +17,7 @@
 #include "libfrag/rounds/result_reader.h"
 #include "libfrag/rounds/tensor_changes.h"
 #include "libfrag/rounds/ternary.h"
+#include "libfrag/weights/few_bits.h"
 #include "libfrag/weights/half.h"
 #include "libfrag/weights/model_weights.h"
 #include "libfrag/weights/weights_reader.h"
@@ -77,6 +79,8 @@ class NumbersCheck {
       if (found == stored_.end()) continue;  // it is fixed, or in the sparse tensors
       if (std::string fault = floats(*found->second); !fault.empty()) return fault;
     }
+    if (const auto found = stored_.find(kSparseBits); found != stored_.end())
+      return blocks(*found->second, base);
     if (const auto found = stored_.find(kSparseSteps); found != stored_.end())
       return ternary(*found->second, *stored_.at(kSparseScales), base);
     const auto sparse = stored_.find(kSparseValues);
@@ -96,9 +100,32 @@ class NumbersCheck {
   // Checks that floats are finite, and adds parameters to the norm. Any integer is valid.
   std::string floats(const TensorInfo& tensor) {
     if (tensor.dtype != DType::f32 && tensor.dtype != DType::f16) return {};
+    return floats(tensor, [&](std::uint64_t first) { return read_floats(tensor, first); });
+  }
+
+  std::string blocks(const TensorInfo& stored, const TensorLayout& base) {
+    const int bits = bits_of(stored);
+    std::uint64_t offset = 0;
+    for (const TensorInfo& tensor : base.tensors) {
+      if (!travels_in_bits(tensor)) continue;
+      std::string fault = floats(tensor, [&](std::uint64_t first) -> std::span<const float> {
+        widened_.resize(std::min<std::uint64_t>(kElementsAtOnce, tensor.elements() - first));
+        const std::uint64_t bytes = bytes_in_bits(widened_.size(), bits);
+        file_.read_into(stored, std::exchange(offset, offset + bytes), bytes, bytes_.data());
+        read_bits(bytes_.data(), bits, widened_);
+        return widened_;
+      });
+      if (!fault.empty()) return fault;
+    }
+    return {};
+  }
+
+  // `numbers_from(first)` gives the next elements.
+  template <class Read>
+  std::string floats(const TensorInfo& tensor, const Read& numbers_from) {
     SquareSum squares;
     for (std::uint64_t first = 0; first < tensor.elements(); first += kElementsAtOnce) {
-      const std::span<const float> numbers = read_floats(tensor, first);
+      const std::span<const float> numbers = numbers_from(first);
       const std::string_view bytes{reinterpret_cast<const char*>(numbers.data()),
                                    numbers.size_bytes()};
       if (const auto at = first_not_finite(bytes)) return not_finite(tensor, first + *at);

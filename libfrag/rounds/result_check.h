@@ -30,7 +30,7 @@ std::uint64_t header_limit(const TensorLayout& base);
 //
 // The norm has the same bits on every machine. Squares are summed in double. Each tensor has eight
 // sums (element i goes to sum i mod 8), which are then added from sum 0 on. Tensors are taken in
-// the order of the base, with "sparse.values" last.
+// the order of the base, with the sparse ones last.
 ResultCheck check_result(const std::filesystem::path& path, const TensorLayout& base);
 
 // What the result of a task must fit. The coordinator decides this before the result's bytes are

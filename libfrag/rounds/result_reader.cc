@@ -5,10 +5,12 @@
 #include <array>
 #include <map>
 #include <string_view>
+#include <utility>
 
 #include "libfrag/base/error.h"
 #include "libfrag/rounds/seen_mark.h"
 #include "libfrag/rounds/ternary.h"
+#include "libfrag/weights/few_bits.h"
 #include "libfrag/weights/half.h"
 #include "libfrag/weights/weights_reader.h"
 
@@ -42,6 +44,18 @@ std::uint64_t sparse_elements(const TensorLayout& base) {
   return count;
 }
 
+std::vector<std::int64_t> shape_in_bits(const TensorLayout& base, int bits) {
+  std::uint64_t bytes = 0;
+  for (const TensorInfo& tensor : base.tensors)
+    bytes += travels_in_bits(tensor) ? bytes_in_bits(tensor.elements(), bits) : 0;
+  const std::uint64_t of_block = bytes_in_bits(1, bits);
+  return {static_cast<std::int64_t>(bytes / of_block), static_cast<std::int64_t>(of_block)};
+}
+
+int bits_of(const TensorInfo& blocks) {
+  return !blocks.shape.empty() && std::cmp_equal(blocks.shape.back(), bytes_in_bits(1, 1)) ? 1 : 2;
+}
+
 ResultReader::ResultReader(const std::filesystem::path& path, const TensorLayout& base)
     : name_(path.filename().string()), file_(path) {
   const TensorLayout layout = layout_that_fits(name_, file_, base);
@@ -51,7 +65,17 @@ ResultReader::ResultReader(const std::filesystem::path& path, const TensorLayout
   ternary_ = by_name.contains(kSparseSteps);
   const bool sparse = ternary_ || by_name.contains(kSparseValues);
   std::uint64_t sparse_first = 0, scale_at = ternary_ ? by_name.at(kSparseScales)->offset : 0;
+  std::uint64_t blocks_at = 0;
+  if (const auto blocks = by_name.find(kSparseBits); blocks != by_name.end()) {
+    bits_ = bits_of(*blocks->second);
+    blocks_at = blocks->second->offset;
+  }
   for (const TensorInfo& tensor : base.tensors) {
+    if (bits_ > 0 && travels_in_bits(tensor)) {
+      places_.push_back({Place::Form::bits, blocks_at});
+      blocks_at += bytes_in_bits(tensor.elements(), bits_);
+      continue;
+    }
     if (sparse && travels_sparsely(tensor)) {
       Place& place = places_.emplace_back(Place{Place::Form::sparse, sparse_first});
       sparse_first += tensor.elements();
@@ -103,6 +127,8 @@ void ResultReader::read(std::size_t tensor, std::uint64_t first, std::span<float
       return read_halves(place.start + first * sizeof(std::uint16_t), out);
     case Place::Form::sparse:
       return read_sparse(place.start + first, place.scale, out);
+    case Place::Form::bits:
+      return read_blocks(place.start, first, out);
   }
 }
 
@@ -118,6 +144,17 @@ void ResultReader::read_halves(std::uint64_t offset, std::span<float> out) const
     read_numbers(file_, offset + done * sizeof(std::uint16_t), chunk);
     floats_of_halves(chunk, out.subspan(done, chunk.size()));
   }
+}
+
+void ResultReader::read_blocks(std::uint64_t offset, std::uint64_t first,
+                               std::span<float> out) const {
+  const std::size_t skipped = first % kNumbersOfBlock;
+  const std::string blocks = file_.read(offset + bytes_in_bits(first - skipped, bits_),
+                                        bytes_in_bits(skipped + out.size(), bits_));
+  if (skipped == 0) return read_bits(blocks.data(), bits_, out);
+  std::vector<float> whole(skipped + out.size());
+  read_bits(blocks.data(), bits_, whole);
+  std::ranges::copy(std::span(whole).subspan(skipped), out.begin());
 }
 
 void ResultReader::read_sparse(std::uint64_t first, float scale, std::span<float> out) const {

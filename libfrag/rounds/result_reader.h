@@ -4,7 +4,7 @@
 //
 // A result is a safetensors file with the tensors of the weights that the training started from, in
 // any order: parameters as changes (W_start - W_local), buffers and counters as absolute values.
-// The tensors in the file show which of four formats its parameters have:
+// The tensors in the file show which of five formats its parameters have:
 //
 //   fp32    F32, as in the weights
 //   fp16    F16 of the same shape (a file may mix F16 and F32 tensors)
@@ -19,6 +19,9 @@
 //             "sparse.steps"    U8, kind index,      [k]: see ternary.h
 //             "sparse.scales"   F32, kind parameter, [tensors that are replaced]
 //           An entry's change is its sign times the scale of its tensor.
+//   bits    the parameters for which travels_in_bits() holds are replaced by one tensor:
+//             "sparse.bits"     U8, kind index,      [blocks, bytes of a block]: see few_bits.h
+//           It has their blocks in the order in which the weights' file stores them.
 //
 // Buffers are always F32 and counters I64, and fixed tensors are left out. Weights themselves have
 // only F32 and I64 tensors, and no names that begin with "sparse.".
@@ -41,6 +44,11 @@ inline constexpr const char* kSparseIndices = "sparse.indices";
 inline constexpr const char* kSparseValues = "sparse.values";
 inline constexpr const char* kSparseSteps = "sparse.steps";
 inline constexpr const char* kSparseScales = "sparse.scales";
+inline constexpr const char* kSparseBits = "sparse.bits";
+
+// The shape of that tensor in a result for these weights, and the bits of one that has either.
+std::vector<std::int64_t> shape_in_bits(const TensorLayout& base, int bits);
+int bits_of(const TensorInfo& blocks);
 
 // The number of elements in the tensors that a sparse result replaces.
 std::uint64_t sparse_elements(const TensorLayout& base);
@@ -65,7 +73,7 @@ class ResultReader {
   // The location of one tensor of the base. Hundreds of readers are open at once, so they keep
   // neither names nor layouts.
   struct Place {
-    enum class Form { plain, halves, sparse } form;
+    enum class Form { plain, halves, sparse, bits } form;
     // Offset of its first byte in the file; for Form::sparse, its first element among all sparse
     // ones.
     std::uint64_t start;
@@ -73,6 +81,7 @@ class ResultReader {
   };
 
   void read_halves(std::uint64_t offset, std::span<float> out) const;
+  void read_blocks(std::uint64_t offset, std::uint64_t first, std::span<float> out) const;
   void read_sparse(std::uint64_t first, float scale, std::span<float> out) const;
   void find_fences(std::uint64_t elements);
   // Reads the indices and values of the entries from `entry`, a multiple of kEntriesAtOnce.
@@ -82,6 +91,7 @@ class ResultReader {
   std::string name_;
   FileReader file_;
   int unrecorded_ = 0;
+  int bits_ = 0;               // of the tensors in Form::bits
   std::vector<Place> places_;  // in the order of the base's tensors
   // For the sparse tensors: the number of entries, and the offsets of the indices (or steps) and
   // the values.

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/rounds/result_writer.h"
 
+#include <algorithm>
 #include <cmath>
 #include <deque>
+#include <functional>
 #include <map>
 
 #include "libfrag/rounds/result_reader.h"
 #include "libfrag/rounds/seen_mark.h"
 #include "libfrag/rounds/ternary.h"
+#include "libfrag/weights/few_bits.h"
 #include "libfrag/weights/half.h"
 
 namespace frag::rounds {
@@ -98,6 +101,38 @@ std::string write_ternary_result(const ModelWeights& change, const TensorLayout&
   result.add(kSparseScales, DType::f32, TensorKind::parameter, ternary.scales);
   result.add_dense(change, base, Width::half);
   return result.write(nullptr, report);  // the card would be a tenth of the file
+}
+
+std::string write_result_in_bits(const ModelWeights& change, const TensorLayout& base, int bits,
+                                 const ResultReport& report, std::vector<float>* rest) {
+  ResultTensors result;
+  std::string blocks;
+  std::vector<float> sent;
+  std::size_t first = 0;
+  for (const TensorInfo& tensor : base.tensors) {
+    if (!travels_in_bits(tensor)) {
+      if (tensor.kind != TensorKind::fixed) result.add(tensor, change.of(tensor), Width::full);
+      continue;
+    }
+    const std::vector<float>& numbers = change.of(tensor).floats;
+    const std::size_t offset = blocks.size();
+    blocks.resize(offset + bytes_in_bits(numbers.size(), bits));
+    if (rest == nullptr) {
+      round_to_bits(numbers, bits, &blocks[offset]);
+      continue;
+    }
+    rest->resize(std::max(rest->size(), first + numbers.size()));
+    const std::span<float> owed = std::span(*rest).subspan(first, numbers.size());
+    first += numbers.size();
+    std::ranges::transform(owed, numbers, owed.begin(), std::plus());
+    round_to_bits(owed, bits, &blocks[offset]);
+    sent.resize(owed.size());
+    read_bits(&blocks[offset], bits, sent);
+    std::ranges::transform(owed, sent, owed.begin(), std::minus());
+  }
+  if (!blocks.empty())
+    result.add({kSparseBits, DType::u8, TensorKind::index, shape_in_bits(base, bits)}, blocks);
+  return result.write(nullptr, report);
 }
 
 }  // namespace frag::rounds

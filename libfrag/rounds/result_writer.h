@@ -29,4 +29,9 @@ std::string write_sparse_result(const ModelWeights& change, const TensorLayout& 
 std::string write_ternary_result(const ModelWeights& change, const TensorLayout& base,
                                  const SparseChange& sparse, const ResultReport& report);
 
+// Rounds the large parameters to that many bits. If there is a `rest`, it is added to them first,
+// and gets what rounding has left; it has their numbers one after the other, or none for zeros.
+std::string write_result_in_bits(const ModelWeights& change, const TensorLayout& base, int bits,
+                                 const ResultReport& report, std::vector<float>* rest = nullptr);
+
 }  // namespace frag::rounds

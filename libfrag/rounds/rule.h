@@ -35,6 +35,7 @@ struct Step {
   std::int64_t nodes = 1;                   // of the job
   std::int64_t window = 1;                  // batches per result: the job's local.steps, at least 1
   std::vector<Contribution> contributions;  // in the order of the results
+  int bits = 0;                             // Compression::bits_of_steps() of the job
 };
 
 // Elements [first, first + next.size()) of `tensor`. All spans have the same length.

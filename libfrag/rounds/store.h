@@ -107,7 +107,7 @@ inline bool over(const RoundRecord& round) {
 
 enum class TaskState {
   leased,    // a worker holds it
-  overdue,   // still held after the round's deadline; its part may also be given to another worker
+  overdue,   // still held, but late (stragglers.h); its part may also be given to another worker
   dead,      // its worker was silent or joined again; its part may be given to another worker
   accepted,  // its result counts
   refused,   // its result was invalid

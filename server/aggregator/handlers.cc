@@ -12,7 +12,6 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/http/ranges.h"
 #include "libfrag/rounds/abilities.h"
 #include "libfrag/rounds/result_check.h"
 #include "libfrag/weights/weights_reader.h"
@@ -46,13 +45,6 @@ std::string upload_name(std::int64_t worker, const std::string& task) {
   return std::to_string(worker) + "/" + task;
 }
 
-// Weights can also be pruned after their record was read and before their file is opened. Both
-// cases get the same answer.
-[[noreturn]] void refuse_pruned(std::int64_t version) {
-  throw HttpError(410, "weights " + std::to_string(version) +
-                           " are no longer kept (see the job's keep_weights)");
-}
-
 }  // namespace
 
 // Calls `ask(worker, wait, can)` and, if it offers nothing, waits for an opening. Both happen under
@@ -71,9 +63,11 @@ http::Response Service::offer(http::Request& request, Roles roles, const Ask& as
       Steady::now() + std::chrono::duration_cast<Steady::duration>(duration<double>(seconds));
   const auto wait = static_cast<rounds::Millis>(seconds * 1000);
   const rounds::Machine machine = machine_in(request, asked);
+  const rounds::Activity told = rounds::activity_in(asked);
   WaitingRoom::Seat seat;
   std::unique_lock lock(mutex_);
   coordinator_.describe(worker, machine);
+  coordinator_.note_activity(worker, told);
   for (bool in_time = true;; in_time = Steady::now() < until) {
     const std::uint64_t changes = coordinator_.changes(), openings = coordinator_.openings();
     const bool has_space = disk_.trouble().empty();
@@ -85,10 +79,15 @@ http::Response Service::offer(http::Request& request, Roles roles, const Ask& as
     }
     wake(changes, openings);
     if (offered.kind == rounds::OfferKind::task) {
+      offered.lease.travel = travel_of(coordinator_.job(offered.lease.job), offered.lease.weights);
       return http::Response::json({{"state", "task"}, {"lease", to_json(offered.lease)}});
     }
     if (offered.kind == rounds::OfferKind::finished)
       return http::Response::json({{"state", "finished"}});
+    // Only owners with an invitation plan for the links, and they do so before they submit.
+    if (!options_.address.empty() && coordinator_.running_job() == nullptr &&
+        coordinator_.lacks_link(worker))
+      return http::Response::json({{"state", "wait"}, {"probe", true}});
     if (!in_time || stopping_) return http::Response::json({{"state", "wait"}});
     if (!seat && wait > 0) seat = seat_for(worker, request);
     openings_.wait_until(lock, has_space ? until : std::min(until, Steady::now() + kDiskPause));
@@ -121,6 +120,7 @@ void Service::add_routes() {
   sites_.add_routes(router_);
   router_.add("POST", "/v1/jobs", to(&Service::submit));
   router_.add("PUT", "/v1/jobs/{job}/weights", to(&Service::put_weights));
+  router_.add("GET", "/v1/jobs/{job}/weights", to(&Service::weights_offset));
   router_.add("GET", "/v1/jobs/{job}", to(&Service::job_status));
   router_.add("DELETE", "/v1/jobs/{job}", to(&Service::remove_job));
   router_.add("GET", "/v1/jobs/{job}/results", to(&Service::list_computed));
@@ -151,6 +151,7 @@ void Service::add_routes() {
   router_.add("PUT", "/v1/tasks/{task}/result", to(&Service::put_result));
   router_.add("GET", "/v1/tasks/{task}/result", to(&Service::result_offset));
   router_.add("GET", "/v1/weights/{version}", to(&Service::get_weights));
+  for (const char* method : {"GET", "PUT"}) router_.add(method, "/v1/probe", to(&Service::probe));
 }
 
 std::int64_t Service::require_worker(const Request& request, Roles roles) {
@@ -163,43 +164,6 @@ std::int64_t Service::require_worker(const Request& request, Roles roles) {
   });
   if (!worker) throw no_session();
   return *worker;
-}
-
-std::shared_ptr<const FileReader> Service::open_weights(std::int64_t version) {
-  try {
-    return std::make_shared<const FileReader>(directory_.weights(version));
-  } catch (const Error& error) {
-    if (error.code() != Errc::not_found) throw;
-    const auto weights = coordinate([&](rounds::Coordinator& c) { return c.weights(version); });
-    if (!weights || weights->pruned) refuse_pruned(version);
-    throw HttpError(404, "the file of weights " + std::to_string(version) + " is missing");
-  }
-}
-
-Response Service::get_weights(Request& request) {
-  const bool is_session = !authorizer_.may_read(request);
-  if (is_session) require_worker(request);
-  const std::int64_t version = number_in_path(request, "version");
-  const auto weights = coordinate([&](rounds::Coordinator& c) { return c.weights(version); });
-  if (!weights && version < coordinate([](rounds::Coordinator& c) { return c.next_version(); }))
-    throw HttpError(410, "the job of weights " + std::to_string(version) + " was removed");
-  if (!weights) throw HttpError(404, "there are no weights of version " + std::to_string(version));
-  if (weights->pruned) refuse_pruned(version);
-  try {
-    coordinate([&](rounds::Coordinator&) { require_job(request, weights->job, Right::weights); });
-  } catch (const HttpError& error) {
-    // A worker whose job has just ended gives up its lease after 410, but would end after 403.
-    if (is_session && error.status() == 403) throw HttpError(410, error.what());
-    throw;
-  }
-  const auto seat = room_.take(Errand::download, request.remote, coordinator_.now());
-  const auto file = open_weights(version);
-  const auto read = [this, file, seat](auto offset, auto count) {
-    coordinate([&](rounds::Coordinator& c) { c.count_bytes(0, count); });
-    return file->read(offset, count);
-  };
-  return http::serve(
-      request, http::readable(file->size(), weights->digest, "application/octet-stream", read));
 }
 
 Response Service::join(Request& request) {
@@ -225,6 +189,9 @@ Response Service::next_task(Request& request) {
     auto offered = coordinator_.next_task(worker, wait, can);
     if (offered.kind == rounds::OfferKind::task && rounds::runs_calls(can))
       offered.lease.calls = coordinator_.job(offered.lease.job).spec.calls;
+    if (offered.lease.compression.wire == rounds::Wire::bits &&
+        !rounds::has_ability(can, rounds::kSendsBits))
+      offered.lease.compression = {};
     return offered;
   });
 }
@@ -232,10 +199,9 @@ Response Service::next_task(Request& request) {
 Response Service::heartbeat(Request& request) {
   const std::int64_t worker = require_worker(request, kWorker);
   const std::string& task = request.captures.at("task");
-  const auto trouble =
-      json_get_or<std::string>(read_optional_json(request), "trouble", "", "the request's body");
+  const rounds::Beat beat = rounds::beat_from_json(read_optional_json(request));
   const double lease =
-      coordinate([&](rounds::Coordinator& c) { return c.heartbeat(worker, task, trouble); });
+      coordinate([&](rounds::Coordinator& c) { return c.heartbeat(worker, task, beat); });
   return Response::json({{"lease_s", lease}});
 }
 
@@ -368,7 +334,8 @@ Response Service::put_result(Request& request) {
 
 Response Service::result_offset(Request& request) {
   const std::int64_t worker = require_worker(request, kWorker);
-  return with_offset(200, slots_.kept_bytes(upload_name(worker, request.captures.at("task"))));
+  const std::string name = upload_name(worker, request.captures.at("task"));
+  return with_offset(200, Upload::kept_bytes(request, slots_, name));
 }
 
 Response Service::next_evaluation(Request& request) {

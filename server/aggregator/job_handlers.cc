@@ -12,6 +12,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/weights/public_tensors.h"
 #include "libfrag/weights/weights_reader.h"
 #include "server/aggregator/requests.h"
 #include "server/aggregator/service.h"
@@ -45,6 +46,24 @@ std::string fault_of(const std::filesystem::path& path) {
 std::string who_is(const std::optional<Token>& token, const Request& request) {
   if (!token) return request.remote;
   return token->name.empty() ? "the operator" : token->name;
+}
+
+std::string name_of_first_weights(const Request& request, std::int64_t job) {
+  return (request.param("whole") ? "thin weights of job " : "weights of job ") +
+         std::to_string(job);
+}
+
+void add_public_tensors(Upload& upload, std::uint64_t whole, rounds::PublicTensors& kept) {
+  upload.rewrite([&](const FileReader& thin, const http::Sink& write) {
+    if (!restore_public_tensors(thin, whole, kept, write))
+      throw HttpError(412, "a public tensor is not kept here; send the whole weights");
+  });
+}
+
+void keep_public_tensors(const std::filesystem::path& weights, rounds::PublicTensors& kept) {
+  const FileReader file(weights);
+  for (const auto& tensor : rounds::public_tensors_in(rounds::read_header(file), file.size()))
+    kept.keep(tensor, file.read(tensor.offset, tensor.bytes));
 }
 
 [[noreturn]] void refuse_lost_job() {
@@ -94,21 +113,31 @@ Response Service::submit(Request& request) {
     require_room(spec, by, announced_bytes(request.param("bytes")));
     return c.submit(spec, by);
   });
-  return Response::json({{"job", job}, {"state", "awaiting_weights"}, {"identity", by.identity}},
+  return Response::json({{"job", job},
+                         {"state", "awaiting_weights"},
+                         {"identity", by.identity},
+                         {"connections", rounds::Travel::kMostPieces}},
                         201);
 }
 
 Response Service::put_weights(Request& request) {
   const std::int64_t job = job_for(request, Right::begin);
   // Refuses before the body is read.
+  const std::uint64_t whole = announced_bytes(request.param("whole"));
+  if (whole > options_.weights_limit)
+    throw HttpError(413, "the weights have more than " + format_bytes(options_.weights_limit));
   const rounds::JobRecord record = coordinate([&](rounds::Coordinator& c) {
-    require_room_for_weights(job, announced_bytes(request.header("content-length")));
+    require_room_for_weights(job,
+                             std::max(whole, announced_bytes(request.header("content-length"))));
     return c.job(job);
   });
-  Upload upload(request, slots_, "weights of job " + std::to_string(job), options_.weights_limit);
+  Upload upload(request, slots_, name_of_first_weights(request, job), options_.weights_limit);
   if (!upload.whole()) return with_offset(202, upload.bytes());
+  rounds::PublicTensors kept(directory_.public_tensors());
+  if (whole > 0) add_public_tensors(upload, whole, kept);
   if (const std::string fault = fault_of(upload.path()); !fault.empty())
     throw HttpError(422, fault);
+  if (whole == 0) keep_public_tensors(upload.path(), kept);
   coordinate([&](rounds::Coordinator& c) {
     require_room_for_weights(job, upload.bytes());
     // Under the mutex, because the file is named after the version that open() assigns next.
@@ -118,6 +147,11 @@ Response Service::put_weights(Request& request) {
     c.open(job, upload.digest(), upload.bytes());
   });
   return Response::json({{"job", job}, {"state", record.by_queue ? "queued" : "open"}});
+}
+
+Response Service::weights_offset(Request& request) {
+  const std::string name = name_of_first_weights(request, job_for(request, Right::begin));
+  return with_offset(200, Upload::kept_bytes(request, slots_, name));
 }
 
 void Service::repeat_weights(const std::filesystem::path& file, std::int64_t version) {
@@ -213,6 +247,7 @@ void Service::remove_files_of(const rounds::JobRecord& job) {
   for (auto weights = coordinator_.weights(job.weights); weights && weights->job == job.id;
        weights = coordinator_.weights(weights->version - 1)) {
     remove_weights(weights->version);
+    std::filesystem::remove(directory_.step(weights->version));
   }
   const std::string prefix = std::to_string(job.id) + "-";
   for (const auto& result : std::filesystem::directory_iterator(directory_.results())) {

@@ -24,6 +24,10 @@ bool reads_copy(const rounds::JobRecord& job, const CopyName& copy) {
   return job.spec.hosted && job.owner == copy.owner && job.spec.dataset == copy.id;
 }
 
+std::string upload_name(const CopyName& copy, const std::string& file) {
+  return copy.owner + "/" + copy.id + "/" + file;
+}
+
 Response serve_kept(const Request& request, const std::filesystem::path& path,
                     const std::string& tag, const WaitingRoom::Seat& seat = {}) {
   if (!std::filesystem::is_regular_file(path)) throw HttpError(404, "there is no such file");
@@ -53,8 +57,12 @@ Response Service::owner_status(Request& request) {
   const std::string owner = invited_owner(request);
   return Response::json(coordinate([&](rounds::Coordinator& c) {
     const std::int64_t pip = c.able_workers({rounds::kRunsCalls, rounds::kReadsHosted});
+    Json links = Json::array();
+    for (const auto& link : c.links()) links.push_back(link ? to_json(*link) : Json());
     return Json{
         {"owner", owner},
+        {"connections", rounds::Travel::kMostPieces},
+        {"links", links},
         {"quota", options_.quota},
         {"used", bytes_of_owner(owner)},
         {"copies", hosted_.bytes_of(owner)},
@@ -76,7 +84,7 @@ Response Service::put_data(Request& request) {
   };
   const std::uint64_t before = coordinate([&](rounds::Coordinator&) { return used(); });
   require_quota(options_.quota, before, 1);
-  Upload upload(request, slots_, copy.owner + "/" + copy.id + "/" + name, options_.quota - before);
+  Upload upload(request, slots_, upload_name(copy, name), options_.quota - before);
   if (!upload.whole()) return with_offset(202, upload.bytes());
   coordinate([&](rounds::Coordinator&) {
     require_quota(options_.quota, used(), upload.bytes());
@@ -98,7 +106,11 @@ Response Service::get_data(Request& request) {
         copy.owner = job->owner;
     });
   }
-  return serve_kept(request, hosted_.file(copy, request.captures.at("name")), copy.id,
+  const std::string& name = request.captures.at("name");
+  const std::filesystem::path file = hosted_.file(copy, name);
+  if (request.method == "HEAD" && copy.owner == token.name && !std::filesystem::exists(file))
+    return with_offset(404, Upload::kept_bytes(request, slots_, upload_name(copy, name)));
+  return serve_kept(request, file, copy.id,
                     room_.take(Errand::download, request.remote, coordinator_.now()));
 }
 

@@ -8,7 +8,6 @@
 #include "libfrag/base/folder_change.h"
 #include "libfrag/rounds/aggregate.h"
 #include "libfrag/rounds/coordinator.h"
-#include "libfrag/rounds/rules/catalog.h"
 #include "server/aggregator/sqlite_store.h"
 #include "server/aggregator/state_directory.h"
 
@@ -115,9 +114,8 @@ Replay replay(const std::filesystem::path& state, std::optional<std::int64_t> wa
   }
   const Scratch scratch(state);
   for (const Closing& round : kept) {
-    const auto rule = rounds::make_rule(round.rule, round.step);
     const auto files = files_of(directory, scratch, round, &round == &kept.front());
-    const rounds::Aggregated made = rounds::aggregate(files, *rule);
+    const rounds::Aggregated made = rounds::aggregate(files, round.rule, round.step);
     const bool equal = coordinator.weights(round.version)->digest == made.digest;
     ++replay.rounds;
     replay.different += !equal;

@@ -17,7 +17,6 @@
 #include "libfrag/http/server/forwarded.h"
 #include "libfrag/http/server/server.h"
 #include "libfrag/rounds/aggregate.h"
-#include "libfrag/rounds/rules/catalog.h"
 
 namespace frag::aggregator {
 namespace {
@@ -25,6 +24,8 @@ namespace {
 using std::chrono::milliseconds;
 
 constexpr milliseconds kRetry{2000}, kReviewEvery{1000};
+// Per weight, in all kept steps together. With their scales, they are nearly as large as a version.
+constexpr int kBitsOfKeptSteps = 24;
 constexpr int kRestartSeconds = 5;  // the usual time of a restart
 
 // Starts at the system time and then follows a steady clock, so that setting the system clock
@@ -292,8 +293,7 @@ void Service::average(const rounds::Closing& closing, std::unique_lock<std::mute
     if (computes) {
       repeat_weights(directory_.weights(closing.base), closing.version);
     } else {
-      const auto rule = rounds::make_rule(closing.rule, closing.step);
-      written = rounds::aggregate(step_files(closing), *rule);
+      written = rounds::aggregate(step_files(closing), closing.rule, closing.step);
     }
   } catch (...) {
     back();
@@ -307,6 +307,10 @@ void Service::average(const rounds::Closing& closing, std::unique_lock<std::mute
       " closed with " + count_of(closing.results.size(), "result") + "; weights " +
       std::to_string(closing.version));
   prune();
+  if (const int bits = closing.step.bits; bits > 0 && closing.round > kBitsOfKeptSteps / bits) {
+    std::error_code ignored;
+    std::filesystem::remove(directory_.step(closing.version - kBitsOfKeptSteps / bits), ignored);
+  }
 }
 
 rounds::StepFiles Service::step_files(const rounds::Closing& closing) const {
@@ -318,6 +322,7 @@ rounds::StepFiles Service::step_files(const rounds::Closing& closing) const {
   files.next = directory_.weights(closing.version);
   if (closing.round > 1) files.memory = directory_.memory(closing.base);
   files.next_memory = directory_.memory(closing.version);
+  files.step = directory_.step(closing.version);
   return files;
 }
 

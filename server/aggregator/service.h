@@ -96,7 +96,9 @@ class Service {
 
   http::Response submit(http::Request& request);
   http::Response put_weights(http::Request& request);
+  http::Response weights_offset(http::Request& request);
   http::Response get_weights(http::Request& request);
+  http::Response probe(http::Request& request);
   http::Response job_status(http::Request& request);
   http::Response join(http::Request& request);
   http::Response next_task(http::Request& request);
@@ -160,6 +162,8 @@ class Service {
   // Answers a long poll.
   template <class Ask>
   http::Response offer(http::Request& request, Roles roles, const Ask& ask);
+  // How the files of a lease for that version travel. Needs the mutex.
+  rounds::Travel travel_of(const rounds::JobRecord& job, std::int64_t version);
   // A seat for a poll that must wait. Needs the mutex. Throws ComeBack.
   WaitingRoom::Seat seat_for(std::int64_t worker, const http::Request& request);
   // Why jobs cannot continue; empty if they can. Needs the mutex.
@@ -171,6 +175,9 @@ class Service {
   class TaskLock;
   // HttpError 410 if the weights have been pruned meanwhile, 404 if the file is missing.
   std::shared_ptr<const FileReader> open_weights(std::int64_t version);
+  // The steps that lead to these weights from an earlier version. HttpError 410 if one is missing.
+  std::vector<std::shared_ptr<const FileReader>> open_steps(std::int64_t since,
+                                                            const rounds::WeightsRecord& weights);
   std::shared_ptr<const rounds::TensorLayout> layout_of(std::int64_t version);
   std::shared_ptr<const rounds::ChangeMeter> meter_of(std::int64_t version);
   // Checks a whole upload. Refuses it with HttpError 422.

@@ -67,6 +67,7 @@ StateDirectory::StateDirectory(const std::filesystem::path& root)
     : root_(root), lock_(lock_directory(root)) {
   make_directory(root_ / "weights");
   make_directory(root_ / "memory");
+  make_directory(root_ / "steps");
   make_directory(root_ / "queue");
   make_directory(results());
   empty_directory(root_ / "incoming");
@@ -85,6 +86,10 @@ std::filesystem::path StateDirectory::weights(std::int64_t version) const {
 
 std::filesystem::path StateDirectory::memory(std::int64_t version) const {
   return root_ / "memory" / file_of(version);
+}
+
+std::filesystem::path StateDirectory::step(std::int64_t version) const {
+  return (root_ / "steps" / file_of(version)).replace_extension(".step");
 }
 
 std::filesystem::path StateDirectory::queued(std::int64_t job) const {
@@ -110,6 +115,7 @@ StateDirectory::Stored StateDirectory::stored() const {
   Stored found;
   add("weights", found.of_versions);
   add("memory", found.of_versions);
+  add("steps", found.of_versions);
   add("results", found.results_of_jobs);
   add("queue", found.in_queue);
   return found;

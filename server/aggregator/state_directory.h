@@ -6,8 +6,10 @@
 //   rounds.sqlite                    the records (sqlite_store.h)
 //   weights/00000007.safetensors     version 7 of the weights
 //   memory/00000007.safetensors      state of the aggregation rule at version 7, if it has any
+//   steps/00000007.step              the step from version 6 to 7, in a job with bits (few_bits.h)
 //   results/TASK-DIGEST.safetensors  a result; DIGEST is its XXH3-128
 //   queue/00000003.safetensors       the first weights of job 3, until it starts
+//   public/                          tensors of published encoders (public_tensors.h)
 //   data/                            copies of datasets (hosted_data.h)
 //   incoming/                        uploads in progress; emptied at startup
 //   jobs/                            tables of each job for other programs (job_files.h)
@@ -44,14 +46,16 @@ class StateDirectory {
   std::string key() const;
   std::filesystem::path weights(std::int64_t version) const;
   std::filesystem::path memory(std::int64_t version) const;
+  std::filesystem::path step(std::int64_t version) const;
   std::filesystem::path queued(std::int64_t job) const;
   std::filesystem::path results() const { return root_ / "results"; }
   std::filesystem::path result(const std::string& task, const std::string& digest) const;
   std::filesystem::path data() const { return root_ / "data"; }
+  std::filesystem::path public_tensors() const { return root_ / "public"; }
   std::filesystem::path jobs() const { return root_ / "jobs"; }
   std::filesystem::path sites() const { return root_ / "sites"; }
-  // The bytes in weights/ and memory/ by version, and in results/ and queue/ by job. Names that
-  // share a file share its bytes.
+  // The bytes in weights/, memory/ and steps/ by version, and in results/ and queue/ by job. Names
+  // that share a file share its bytes.
   struct Stored {
     std::map<std::int64_t, std::uint64_t> of_versions, results_of_jobs, in_queue;
   };

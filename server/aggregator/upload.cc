@@ -3,12 +3,16 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+#include <deque>
+#include <span>
 #include <string_view>
 #include <utility>
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/ranges.h"
+#include "libfrag/rounds/link_messages.h"
 
 namespace frag::aggregator {
 namespace {
@@ -23,15 +27,16 @@ constexpr std::size_t kUploadBuffer = std::size_t{64} << 10;
 
 }  // namespace
 
-Upload::Upload(const http::Request& request, UploadSlots& slots, std::string name,
+Upload::Upload(const http::Request& request, UploadSlots& slots, const std::string& name,
                std::uint64_t limit)
-    : slots_(slots), name_(std::move(name)) {
+    : slots_(slots), pieces_(pieces_of(request, name)), name_(pieces_.names[pieces_.own]) {
   const BodyRange range = range_of(request, limit);
   slot_ = slots_.enter(name_, request.cut);
   part_ = range.first > 0 ? slots_.resume(name_, range.first) : slots_.begin();
   whole_ = range.end == range.total;
   try {
     receive(request, limit);
+    if (pieces_.names.size() > 1) join(limit);
   } catch (...) {
     if (ours_) ::unlink(part_.path.c_str());
     throw;
@@ -40,6 +45,34 @@ Upload::Upload(const http::Request& request, UploadSlots& slots, std::string nam
 
 Upload::~Upload() {
   if (ours_) ::unlink(part_.path.c_str());
+}
+
+// The digest is part of their names, so that the pieces of two files never meet.
+Upload::Pieces Upload::pieces_of(const http::Request& request, const std::string& name) {
+  constexpr std::size_t kDigits = 32;
+  if (!request.param("pieces")) return {{name}};
+  const auto number = [&](const char* key) {
+    return parse_integer(request.param(key).value_or("")).value_or(-1);
+  };
+  const std::int64_t own = number("piece"), count = number("pieces");
+  Pieces pieces{{}, static_cast<std::size_t>(own), request.param("digest").value_or("")};
+  if (own < 0 || own >= count || count > rounds::Travel::kMostPieces ||
+      pieces.digest.size() != kDigits) {
+    throw http::HttpError(400,
+                          "a piece needs the query piece=K&pieces=N&digest=D, with K from 0, N up "
+                          "to 4, and as D the XXH3-128 of the whole file");
+  }
+  for (std::int64_t k = 0; k < count; ++k) {
+    pieces.names.push_back(name + "?" + pieces.digest + "," + std::to_string(k) + "/" +
+                           std::to_string(count));
+  }
+  return pieces;
+}
+
+std::uint64_t Upload::kept_bytes(const http::Request& request, UploadSlots& slots,
+                                 const std::string& name) {
+  const Pieces pieces = pieces_of(request, name);
+  return slots.kept_bytes(pieces.names[pieces.own]);
 }
 
 Upload::BodyRange Upload::range_of(const http::Request& request, std::uint64_t limit) {
@@ -68,13 +101,55 @@ void Upload::receive(const http::Request& request, std::uint64_t limit) {
     slot_->mark_progress();
   }
   if (whole_) slot_->mark_complete();
-  if (!whole_) {
+  if (!whole_ || pieces_.names.size() > 1) {
     file.flush();
+    part_.is_complete = std::exchange(whole_, false);
     return keep();
   }
   file.close();
   slots_.drop(name_);  // an older broken upload of the same name
   digest_ = part_.digest.hex();
+}
+
+void Upload::append(const std::function<void(const http::Sink&)>& make) {
+  FileWriter file(part_.path, part_.bytes);
+  make([&](std::string_view bytes) {
+    part_.digest.update(bytes);
+    file.write(bytes);
+    part_.bytes = file.size();
+  });
+  file.close();
+  digest_ = part_.digest.hex();
+}
+
+void Upload::rewrite(const std::function<void(const FileReader&, const http::Sink&)>& make) {
+  const FileReader before(part_.path);
+  ::unlink(part_.path.c_str());
+  part_ = slots_.begin();
+  append([&](const http::Sink& write) { make(before, write); });
+}
+
+// Appends the other pieces to the first, if all have arrived.
+void Upload::join(std::uint64_t limit) {
+  constexpr std::uint64_t kAtOnce = std::uint64_t{1} << 20;
+  std::vector<UploadSlots::Part> parts = slots_.take_complete(pieces_.names);
+  if (parts.empty()) return;
+  part_ = std::move(parts.front());
+  whole_ = ours_ = true;
+  std::deque<FileReader> others;
+  for (const UploadSlots::Part& other : std::span(parts).subspan(1)) {
+    others.emplace_back(other.path);
+    ::unlink(other.path.c_str());
+  }
+  append([&](const http::Sink& write) {
+    for (const FileReader& other : others) {
+      if (part_.bytes + other.size() > limit) too_long(limit);
+      for (std::uint64_t first = 0; first < other.size(); first += kAtOnce)
+        write(other.read(first, std::min(kAtOnce, other.size() - first)));
+    }
+  });
+  if (digest_ != pieces_.digest)
+    throw http::HttpError(400, "the pieces together do not have the digest that they name");
 }
 
 // If the body throws, the connection broke: keeps the bytes that have arrived.

@@ -141,6 +141,7 @@ UploadSlots::Part UploadSlots::resume(const std::string& name, std::uint64_t off
   }
   Part part = std::move(found->second);
   parts_.erase(found);
+  part.is_complete = false;
   return part;
 }
 
@@ -155,6 +156,17 @@ void UploadSlots::keep(const std::string& name, Part part) {
       return a.second.last < b.second.last;
     }));
   }
+}
+
+std::vector<UploadSlots::Part> UploadSlots::take_complete(const std::vector<std::string>& names) {
+  const std::lock_guard lock(mutex_);
+  const auto is_complete = [this](const std::string& name) {
+    return parts_.contains(name) && parts_.at(name).is_complete;
+  };
+  std::vector<Part> parts;
+  if (!std::ranges::all_of(names, is_complete)) return parts;
+  for (const std::string& name : names) parts.push_back(std::move(parts_.extract(name).mapped()));
+  return parts;
 }
 
 void UploadSlots::drop(const std::string& name) {

@@ -22,6 +22,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 #include "libfrag/base/digest.h"
 #include "server/aggregator/disk_reserve.h"
@@ -47,6 +48,7 @@ class UploadSlots {
     std::uint64_t bytes = 0;
     Xxh3 digest;  // of these bytes
     Clock::time_point last{};
+    bool is_complete = false;  // it is a whole piece of a file, and waits for the others
   };
 
   // An upload in progress.
@@ -96,6 +98,9 @@ class UploadSlots {
   // Keeps a part for resume(). Replaces an older part with the same name.
   void keep(const std::string& name, Part part);
   void drop(const std::string& name);
+
+  // Hands these parts to the caller if all of them are complete; otherwise none.
+  std::vector<Part> take_complete(const std::vector<std::string>& names);
 
  private:
   using Parts = std::map<std::string, Part>;

@@ -6,6 +6,8 @@ frag_test(server/aggregator USES server/aggregator)
 # `kill_test.py 1 100` kills the aggregator a hundred times per job.
 frag_script_test("aggregator keeps acknowledged results after kills" SANITIZED
   SCRIPT aggregator/kill_test.py ARGS 1 8)
+frag_script_test("aggregator passes over stragglers, and replays steps in bits" SANITIZED
+  SCRIPT aggregator/stragglers_test.py)
 frag_script_test("aggregator reports errors and stops cleanly" SANITIZED
   SCRIPT aggregator/start_test.py)
 frag_script_test("aggregator resumes transfers" SANITIZED SCRIPT aggregator/transfer_test.py)

@@ -54,7 +54,8 @@ TaskPlan plan_task(const rounds::Lease& lease) {
                 .pull = pull,
                 .owes = owes(pull, lease.compression),
                 .wanted = wanted_of(lease)};
-  plan.keeps = plan.owes || lease.local.state == OptimizerState::worker;
+  plan.keeps = plan.owes || lease.local.state == OptimizerState::worker ||
+               lease.compression.bits_of_steps() == 1;
   if (!pull.elastic || lease.compression.wire != rounds::Wire::dgc) return plan;
   throw Error(Errc::bad_input, "rule \"" + lease.rule.name +
                                    "\" needs the complete change, but compression \"dgc\" sends "

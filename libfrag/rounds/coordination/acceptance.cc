@@ -111,7 +111,7 @@ void Acceptance::accept(Change& change, TaskRecord task, const CheckedResult& re
   places_.place(change, job, task);
   change.batch.jobs.push_back(job);
   change.batch.tasks.push_back(task);
-  // After a deadline, other workers may have the same part. Their results are no longer needed.
+  // If it was overdue, other workers may have the same part. Their results are no longer needed.
   for (const TaskRecord* other : state_.tasks.of_part(task.part)) {
     if (job.spec.asynchronous() || other->id == task.id || !held(*other)) continue;
     change.batch.tasks.push_back(*other);

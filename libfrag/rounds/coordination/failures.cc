@@ -43,7 +43,13 @@ void Failures::note(std::int64_t job, const std::string& worker, Failure failure
   failures_.insert_or_assign({job, worker}, std::move(failure));
 }
 
+bool Failures::count_loss(std::int64_t job, const std::string& worker) {
+  if (losses_.size() >= 2 * Membership::kMostWorkers) losses_.clear();
+  return ++losses_[{job, worker}] >= kLossesOfFailure;
+}
+
 void Failures::clear(std::int64_t job, const std::string& worker, std::optional<FailureKind> only) {
+  if (!only) losses_.erase({job, worker});
   const Failure* failure = noted(job, worker);
   if (failure == nullptr || failure->kind == FailureKind::barred) return;
   if (!only || failure->kind == *only) failures_.erase({job, worker});

@@ -26,7 +26,7 @@ namespace frag::rounds {
 enum class FailureKind {
   of_job,      // the worker has given up its task, but may be able to do other jobs
   of_machine,  // it would fail in any job, as with a full disk
-  retrying,    // it holds its task, and cannot read the dataset so far
+  retrying,    // it holds its task, and cannot move its files so far
   barred,      // the job's owner has found its results wrong
 };
 
@@ -49,6 +49,8 @@ class Failures {
   // A worker that fails is away for up to a minute before it tries again.
   static constexpr Millis kRetryWithin = 120'000;
 
+  static constexpr int kLossesOfFailure = 3;
+
   // The arguments must outlive this object.
   Failures(const State& state, const Leases& leases, const Membership& membership,
            const Roster& roster)
@@ -57,6 +59,10 @@ class Failures {
   // Whether note() would tell users something new.
   bool is_news(std::int64_t job, const std::string& worker, const Failure& failure) const;
   void note(std::int64_t job, const std::string& worker, Failure failure);
+  // Counts a task whose worker has fallen silent or joined again. Returns whether that has happened
+  // so often since its last result that the job may be what ends its process.
+  bool count_loss(std::int64_t job, const std::string& worker);
+
   // With `only`, other kinds stay. A bar always does.
   void clear(std::int64_t job, const std::string& worker, std::optional<FailureKind> only = {});
   void forget(std::int64_t job);
@@ -76,6 +82,7 @@ class Failures {
   const Membership& membership_;
   const Roster& roster_;
   std::map<std::pair<std::int64_t, std::string>, Failure> failures_;  // by job and worker's name
+  std::map<std::pair<std::int64_t, std::string>, int> losses_;
 };
 
 }  // namespace frag::rounds

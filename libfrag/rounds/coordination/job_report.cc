@@ -3,6 +3,7 @@
 #include "libfrag/rounds/abilities.h"
 
 #include <algorithm>
+#include <cmath>
 #include <iterator>
 #include <optional>
 
@@ -125,6 +126,25 @@ std::string JobReport::shortage(Millis now) const {
   }
   if (example.empty()) return {};
   return std::to_string(able) + " of " + std::to_string(all) + " can take this job; " + example;
+}
+
+// A worker's first task also fetches all weights and images, so it says nothing about the others.
+std::string limit_of_links(const JobSpec& job, const JobStatus& status) {
+  constexpr double kLeastSeconds = 1;
+  std::vector<double> shares;
+  for (const WorkerStatus& worker : status.workers) {
+    const std::optional<Spent>& spent = worker.activity.spent;
+    if (!spent || worker.taken + worker.late < 3 || worker.state == "gone") continue;
+    const double moving = spent->transfer_s();
+    shares.push_back(moving < kLeastSeconds ? 0 : moving / (moving + spent->compute_s));
+  }
+  std::ranges::sort(shares);
+  if (shares.empty() || shares[shares.size() / 2] <= 0.5) return {};
+  const char* remedy = "train longer in each round";
+  if (job.compression.wire != Wire::bits) remedy = "use wire = \"bits\" in [compression]";
+  if (job.compute) remedy = "use workers that are nearer to the aggregator";
+  return "a typical worker spends " + std::to_string(std::lround(100 * shares[shares.size() / 2])) +
+         " % of its time on transfers; to lower that, " + remedy;
 }
 
 JobStatus JobReport::status(std::int64_t id, std::int64_t most_rounds, const Traffic& traffic,

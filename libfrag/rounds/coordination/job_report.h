@@ -46,4 +46,7 @@ class JobReport {
   const Measurements& measurements_;
 };
 
+// JobStatus::links, from the rest of the job's status.
+std::string limit_of_links(const JobSpec& job, const JobStatus& status);
+
 }  // namespace frag::rounds

@@ -2,6 +2,7 @@
 #include "libfrag/rounds/coordination/parts.h"
 
 #include <algorithm>
+#include <tuple>
 #include <vector>
 
 namespace frag::rounds {
@@ -33,11 +34,15 @@ bool Parts::free(std::int64_t part) const {
 std::optional<std::int64_t> Parts::part_for(const JobRecord& job, std::int64_t worker,
                                             const IsHere& is_here) const {
   const std::int64_t last = state_.member(job.id, worker).part;
-  if (last >= 0 && free(last)) return last;
+  const auto is_held = [](const TaskRecord* task) { return held(*task); };
+  if (last >= 0 && free(last) && std::ranges::none_of(state_.tasks.of_part(last), is_held))
+    return last;
   const auto nodes = static_cast<std::size_t>(job.spec.nodes);
   std::vector<bool> is_free(nodes, true);
+  std::vector<int> holders(nodes, 0);  // whose tasks are overdue
   for (const auto& [id, task] : state_.tasks) {
     if (blocks_part(task)) is_free[static_cast<std::size_t>(task.part)] = false;
+    if (held(task)) ++holders[static_cast<std::size_t>(task.part)];
   }
   if (std::ranges::find(is_free, true) == is_free.end()) return std::nullopt;
   // Leave other workers their parts, because they may have cached data or kept state for them.
@@ -46,13 +51,12 @@ std::optional<std::int64_t> Parts::part_for(const JobRecord& job, std::int64_t w
     if (other->part >= 0 && other->worker != worker && is_here(other->worker))
       is_others[static_cast<std::size_t>(other->part)] = true;
   }
-  std::optional<std::int64_t> lowest;
-  for (std::size_t part = 0; part < nodes; ++part) {
-    if (!is_free[part]) continue;
-    if (!is_others[part]) return static_cast<std::int64_t>(part);
-    if (!lowest) lowest = static_cast<std::int64_t>(part);
-  }
-  return lowest;
+  const auto rank = [&](std::size_t part) {
+    return std::tuple<bool, int, bool>(!is_free[part], holders[part], is_others[part]);
+  };
+  std::size_t best = 0;
+  for (std::size_t part = 1; part < nodes; ++part) best = rank(part) < rank(best) ? part : best;
+  return static_cast<std::int64_t>(best);
 }
 
 bool Parts::has_done_enough(std::int64_t worker) const {

@@ -30,7 +30,8 @@ class Parts {
   bool taken(std::int64_t part) const;
   bool free(std::int64_t part) const;
   // The part that the worker had last, if it is free; otherwise the lowest free part, preferring
-  // parts whose previous worker is not here. nullopt if no part is free.
+  // parts whose previous worker is not here. Parts with an overdue task come last. nullopt if no
+  // part is free.
   std::optional<std::int64_t> part_for(const JobRecord& job, std::int64_t worker,
                                        const IsHere& is_here) const;
   // Whether the worker has a result in the open round and the quorum can be met without a second

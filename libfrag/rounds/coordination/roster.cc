@@ -41,6 +41,38 @@ void Roster::note_speed(const std::string& name, double speed, Millis now) {
   entry_of(name, now).speed = speed;
 }
 
+void Roster::note_phase(const std::string& name, const std::string& phase, Millis now) {
+  entry_of(name, now).activity.phase = phase;
+}
+
+void Roster::note_spent(const std::string& name, std::int64_t job, const Spent& spent, Millis now) {
+  Entry& entry = entry_of(name, now);
+  entry.activity.spent = spent;
+  entry.spent_on = job;
+}
+
+void Roster::note_link(const std::string& name, const Link& link, Millis now) {
+  Entry& entry = entry_of(name, now);
+  entry.activity.link = link;
+  entry.told_link = now;
+}
+
+Activity Roster::activity_of(const std::string& name, bool has_task, std::int64_t job) const {
+  const auto found = entries_.find(name);
+  if (found == entries_.end()) return {};
+  Activity activity = found->second.activity;
+  if (!has_task) activity.phase.clear();
+  if (job != 0 && job != found->second.spent_on) activity.spent.reset();
+  return activity;
+}
+
+bool Roster::knows_link(const std::string& name, Millis now) const {
+  constexpr Millis kLinkLasts = 3'600'000;
+  const auto found = entries_.find(name);
+  return found != entries_.end() && found->second.activity.link &&
+         now - found->second.told_link < kLinkLasts;
+}
+
 bool Roster::rests(const WorkerRecord& worker, Millis now) const {
   const auto found = entries_.find(worker.name);
   if (found == entries_.end()) return false;
@@ -69,7 +101,8 @@ std::vector<GridWorker> Roster::list(
                       .state = "gone",
                       .machine = entry.machine,
                       .speed = entry.speed,
-                      .heard = static_cast<double>(std::max<Millis>(0, silence)) / 1000};
+                      .heard = static_cast<double>(std::max<Millis>(0, silence)) / 1000,
+                      .activity = activity_of(name, false)};
     if (entry.absence && entry.absent >= heard) {
       if (silence < kAbsenceLasts) worker.state = entry.absence->is_failure ? "failing" : "resting";
       worker.reason = entry.absence->why;

@@ -39,6 +39,15 @@ class Roster {
   void note_absence(const std::string& name, Absence absence, Millis now);
   void note_speed(const std::string& name, double speed, Millis now);
 
+  void note_phase(const std::string& name, const std::string& phase, Millis now);
+  void note_spent(const std::string& name, std::int64_t job, const Spent& spent, Millis now);
+  void note_link(const std::string& name, const Link& link, Millis now);
+
+  // With a `job`, what it has spent on others is left out.
+  Activity activity_of(const std::string& name, bool has_task, std::int64_t job = 0) const;
+  // Whether it has told its link within the last hour.
+  bool knows_link(const std::string& name, Millis now) const;
+
   // Whether it has lately said that it rests.
   bool rests(const WorkerRecord& worker, Millis now) const;
 
@@ -53,6 +62,9 @@ class Roster {
     std::optional<Absence> absence;
     Millis absent = 0;  // when it last said so
     Millis changed = 0;
+    Activity activity;
+    std::int64_t spent_on = 0;  // the job
+    Millis told_link = 0;
   };
 
   Entry& entry_of(const std::string& name, Millis now);

@@ -26,6 +26,7 @@ Closing Rounds::describe(const RoundRecord& round, std::vector<TaskRecord> resul
   closing.step.last = spec.rounds;
   closing.step.nodes = spec.nodes;
   closing.step.window = std::max<std::int64_t>(1, spec.local.steps);
+  closing.step.bits = spec.compression.bits_of_steps();
   for (const TaskRecord& task : results) {
     closing.step.contributions.push_back(
         {task.part, task.report.fragments, round.base - task.base, task.norm});

@@ -23,7 +23,7 @@ struct TroubledGrid : testing::Campaign {
   void fail(const std::string& name, FailureKind kind = FailureKind::of_job) {
     const std::int64_t id = worker(name);
     if (kind != FailureKind::retrying) return coordinator->give_up(id, ask(id), "no mirror", kind);
-    coordinator->heartbeat(id, ask(id), "no mirror");
+    coordinator->heartbeat(id, ask(id), {"no mirror"});
   }
   // The first reason to make way within a minute, in which `each_second` is called.
   std::string way_made(const std::function<void()>& each_second) {

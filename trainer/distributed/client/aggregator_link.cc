@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <mutex>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/client/url.h"
+#include "libfrag/weights/public_tensors.h"
 
 namespace frag::trainer {
 namespace {
@@ -24,6 +26,10 @@ constexpr std::uint64_t kMostWeightBytes = std::uint64_t{4} << 30;
 
 // Bytes. An aggregator keeps no more of a worker's reason.
 constexpr std::size_t kMostOfReason = 400;
+
+std::string path_of_weights(std::int64_t version) {
+  return "/v1/weights/" + std::to_string(version);
+}
 
 // Empty if the system does not know it.
 std::string user_name() {
@@ -57,7 +63,7 @@ Offered<Lease> offer_in(const http::Answer& sent, Lease (*read)(const Json&),
   }
   const auto state = json_get<std::string>(answer, "state", what);
   if (state == "finished") return {.state = TaskState::finished};
-  if (state == "wait") return {.state = TaskState::wait};
+  if (state == "wait") return {.wants_link = json_get_or<bool>(answer, "probe", false, what)};
   if (state != "task" || !answer.contains("lease")) {
     throw Error(Errc::bad_input, what + ": unknown answer \"" + state + "\"");
   }
@@ -89,11 +95,11 @@ std::string path_of(const rounds::EvaluationLease& lease) {
 AggregatorLink::AggregatorLink(const std::string& url, const std::string& token)
     : url_(http::normalise_base_url(url)),
       has_token_(!token.empty()),
-      client_(http::ClientOptions{.bearer_token = token, .cancelled = stop_requested}) {}
+      lanes_(http::ClientOptions{.bearer_token = token, .cancelled = stop_requested}) {}
 
 void AggregatorLink::end_after(std::chrono::milliseconds time) {
   const auto until = std::chrono::steady_clock::now() + time;
-  client_.set_cancelled([until] { return std::chrono::steady_clock::now() > until; });
+  end_if([until] { return std::chrono::steady_clock::now() > until; });
 }
 
 http::Answer AggregatorLink::ask(const std::function<http::Answer()>& send) const {
@@ -139,82 +145,78 @@ Json AggregatorLink::with_machine(Json body) const {
 void AggregatorLink::note_absence(const std::string& name, const std::string& why,
                                   bool is_failure) {
   const Json body{{"name", name}, {"reason", one_line(why, kMostOfReason)}, {"failed", is_failure}};
-  client_.post_json(at("/v1/absences"), with_machine(body)).expect_ok(url_ + ": absence");
+  client().post_json(at("/v1/absences"), with_machine(body)).expect_ok(url_ + ": absence");
 }
 
 std::string AggregatorLink::join(const std::string& name) {
   const std::string what = url_ + ": joining";
   const http::Answer answer = ask([&] {
-    return client_.post_json(at("/v1/workers"), {{"name", name}});
+    return client().post_json(at("/v1/workers"), {{"name", name}});
   });
   const auto token = json_get<std::string>(answer.expect_ok(what).json(what), "token", what);
-  client_.set_bearer_token(token);
+  act_as(token);
   return token;
 }
 
-Offered<rounds::Lease> AggregatorLink::ask_for_task(double wait_s, const rounds::Abilities& can) {
+Offered<rounds::Lease> AggregatorLink::ask_for_task(double wait_s, const rounds::Abilities& can,
+                                                    const rounds::Activity& told) {
   const std::string what = url_ + ": asking for a task";
   Json asked = with_machine({{"wait_s", wait_s}});
   if (!can.empty()) asked["can"] = can;
-  return offer_in(client_.post_json(at("/v1/tasks"), asked), rounds::lease_from_json, what);
+  if (told.spent) asked["spent"] = to_json(*told.spent);
+  if (told.link) asked["link"] = to_json(*told.link);
+  return offer_in(client().post_json(at("/v1/tasks"), asked), rounds::lease_from_json, what);
+}
+
+std::string AggregatorLink::name_of_weights(std::int64_t version) const {
+  return url_ + ": weights version " + std::to_string(version);
 }
 
 std::string AggregatorLink::weights(std::int64_t version) {
-  const std::string number = std::to_string(version);
-  return download("/v1/weights/" + number + naming(followed_),
-                  url_ + ": weights version " + number);
+  return download(path_of_weights(version) + naming(followed_), name_of_weights(version));
 }
 
-std::string AggregatorLink::beginning_of_weights(std::int64_t version, std::uint64_t bytes) {
-  constexpr int kPartialContent = 206;
-  if (bytes > http::Client::kMostAnswer) return {};
-  try {
-    http::Answer answer = client_.get(at("/v1/weights/" + std::to_string(version)),
-                                      {"Range: bytes=0-" + std::to_string(bytes - 1)});
-    return answer.status == kPartialContent ? std::move(answer.body) : std::string();
-  } catch (const http::TooMuch&) {
-    return {};  // a proxy has ignored the range
-  }
+ArrivingFile AggregatorLink::begin_weights(std::int64_t version, std::uint64_t wanted) {
+  return lanes_.begin(at(path_of_weights(version)), wanted, kMostWeightBytes,
+                      name_of_weights(version));
+}
+
+void AggregatorLink::fill_weights(std::int64_t version, ArrivingFile& file,
+                                  std::optional<std::int64_t> since) {
+  const std::string query = since ? "?since=" + std::to_string(*since) : "";
+  lanes_.fill(at(path_of_weights(version) + query), file, name_of_weights(version));
 }
 
 std::string AggregatorLink::download(const std::string& path, const std::string& what) {
-  if (std::exchange(arriving_path_, path) != path) arriving_ = {};
-  const http::Answer answer = client_.get_rest(at(path), arriving_, kMostWeightBytes);
-  if (answer.status != 416) answer.expect_ok(what);  // before the partial body is dropped
-  http::PartialBody whole = std::exchange(arriving_, {});
-  if (answer.status == 416)
-    throw Error(Errc::unavailable,
-                what + ": the transfer broke off at its end; requesting the file again");
+  constexpr std::uint64_t kFirstPiece = std::uint64_t{128} << 10;
+  if (std::exchange(arriving_path_, path) != path) {
+    arriving_ = {};
+    arriving_in_pieces_.reset();
+  }
+  http::PartialBody whole;
+  if (lanes_.allowed() > 1) {
+    if (!arriving_in_pieces_)
+      arriving_in_pieces_ = lanes_.begin(at(path), kFirstPiece, kMostWeightBytes, what);
+    lanes_.fill(at(path), *arriving_in_pieces_, what);
+    whole = {std::move(arriving_in_pieces_->bytes), arriving_in_pieces_->tag};
+    arriving_in_pieces_.reset();
+  } else {
+    const http::Answer answer = client().get_rest(at(path), arriving_, kMostWeightBytes);
+    if (answer.status != 416) answer.expect_ok(what);  // before the partial body is dropped
+    whole = std::exchange(arriving_, {});
+    if (answer.status == 416)
+      throw Error(Errc::unavailable,
+                  what + ": the transfer broke off at its end; requesting the file again");
+  }
   if (!whole.tag.empty() && whole.tag != "\"" + xxh3_128_hex(whole.bytes) + "\"") {
     throw Error(Errc::unavailable, what + ": the bytes do not match their digest");
   }
   return std::move(whole.bytes);
 }
 
-// The bytes of an interrupted upload of this result that the aggregator kept. Retries on 429 and
-// 5xx.
-std::uint64_t AggregatorLink::kept_of(const std::string& path) {
-  if (broken_upload_ != path) return 0;
-  const http::Answer answer = client_.head(path);
-  if (answer.status == 429 || answer.status >= 500)
-    answer.expect_ok(path + ": asking how much of the upload arrived");
-  const auto offset = answer.headers.find("upload-offset");
-  if (answer.status != 200 || offset == answer.headers.end()) return 0;
-  return static_cast<std::uint64_t>(
-      std::max<std::int64_t>(0, parse_integer(offset->second).value_or(0)));
-}
-
 // Sends the whole file, or the rest if an upload was interrupted.
-http::Answer AggregatorLink::put_result(const std::string& path, const std::string& file) {
-  std::uint64_t kept = kept_of(path);
-  if (kept >= file.size()) kept = 0;
-  std::vector<std::string> headers{"Content-Type: application/octet-stream"};
-  if (kept > 0) {
-    headers.push_back("Content-Range: bytes " + std::to_string(kept) + "-" +
-                      std::to_string(file.size() - 1) + "/" + std::to_string(file.size()));
-  }
-  broken_upload_ = path;
-  http::Answer answer = client_.put(path, std::string_view(file).substr(kept), headers);
+http::Answer AggregatorLink::upload(const std::string& place, const LeavingFile& file) {
+  http::Answer answer = lanes_.put(place, file, std::exchange(broken_upload_, place) == place);
   // A 5xx may come from a proxy after bytes got through, and 429 comes before any byte is read.
   if (answer.status < 500 && answer.status != 429) broken_upload_.clear();
   return answer;
@@ -222,11 +224,7 @@ http::Answer AggregatorLink::put_result(const std::string& path, const std::stri
 
 ResultAnswer AggregatorLink::send_result(const std::string& task, const std::string& file) {
   const http::Answer answer =
-      put_result(at("/v1/tasks/" + http::percent_encode(task) + "/result"), file);
-  if (answer.status == 409 && answer.headers.contains("upload-offset")) {
-    throw Error(Errc::unavailable, url_ + ": the aggregator kept a different part of the result: " +
-                                       reason_of(answer));
-  }
+      upload(at("/v1/tasks/" + http::percent_encode(task) + "/result"), leaving(file));
   if (answer.status == 409) return {.verdict = Reception::late, .reason = reason_of(answer)};
   if (answer.status == 413 || answer.status == 422)
     return {.verdict = Reception::refused, .reason = reason_of(answer)};
@@ -234,10 +232,9 @@ ResultAnswer AggregatorLink::send_result(const std::string& task, const std::str
   return {};
 }
 
-bool AggregatorLink::heartbeat(const std::string& path, const std::string& trouble) {
-  Json body = Json::object();
-  if (!trouble.empty()) body["trouble"] = one_line(trouble, kMostOfReason);
-  const http::Answer answer = client_.post_json(at(path + "/heartbeat"), body);
+bool AggregatorLink::heartbeat(const std::string& path, rounds::Beat beat) {
+  beat.trouble = one_line(beat.trouble, kMostOfReason);
+  const http::Answer answer = client().post_json(at(path + "/heartbeat"), to_json(beat));
   if (answer.status == 409) return false;
   answer.expect_ok(url_ + ": heartbeat");
   return true;
@@ -246,24 +243,24 @@ bool AggregatorLink::heartbeat(const std::string& path, const std::string& troub
 void AggregatorLink::give_up(const std::string& path, const LeaseFailure& failure) {
   const std::string query = http::make_query({{"failure", one_line(failure.why, kMostOfReason)},
                                               {"cause", failure.is_of_machine ? "machine" : ""}});
-  client_.remove(at(path + query)).expect_ok(url_ + ": giving up a lease");
+  client().remove(at(path + query)).expect_ok(url_ + ": giving up a lease");
 }
 
 void AggregatorLink::report_withdrawal(const std::string& path, const std::string& why) {
-  const http::Answer answer = client_.post_json(at(path + "/withdrawn"), {{"reason", why}});
+  const http::Answer answer = client().post_json(at(path + "/withdrawn"), {{"reason", why}});
   if (answer.status != 409) answer.expect_ok(url_ + ": stopping the job, since " + why);
 }
 
 Offered<rounds::EvaluationLease> AggregatorLink::ask_for_evaluation(double wait_s) {
   const std::string what = url_ + ": asking for a version to measure";
-  return offer_in(client_.post_json(at("/v1/evaluations"), with_machine({{"wait_s", wait_s}})),
+  return offer_in(client().post_json(at("/v1/evaluations"), with_machine({{"wait_s", wait_s}})),
                   rounds::evaluation_lease_from_json, what);
 }
 
 bool AggregatorLink::send_measurement(const rounds::Measurement& measurement) {
   const http::Answer answer =
-      client_.put(at("/v1/evaluations/" + std::to_string(measurement.weights)),
-                  rounds::to_json(measurement).dump(), {"Content-Type: application/json"});
+      client().put(at("/v1/evaluations/" + std::to_string(measurement.weights)),
+                   rounds::to_json(measurement).dump(), {"Content-Type: application/json"});
   if (answer.status == 409) return false;
   answer.expect_ok(url_ + ": sending a measurement");
   return true;
@@ -276,7 +273,7 @@ std::int64_t AggregatorLink::submit(const rounds::JobSpec& job, Turn turn, std::
                                               {"bytes", bytes > 0 ? std::to_string(bytes) : ""}});
   const std::string what = url_ + ": submitting the job";
   Json json = rounds::to_json(job);
-  const auto post = [&] { return client_.post_json(at("/v1/jobs" + query), json); };
+  const auto post = [&] { return client().post_json(at("/v1/jobs" + query), json); };
   http::Answer answer = ask(post);
   // An aggregator of 0.4.0 refuses this key, and has no workers that need it.
   if (answer.status == 400 && reason_of(answer).find("\"calls\"") != std::string::npos &&
@@ -286,14 +283,31 @@ std::int64_t AggregatorLink::submit(const rounds::JobSpec& job, Turn turn, std::
     throw http::AnswerError(Errc::refused, what + ": " + reason_of(answer), answer.status,
                             std::nullopt);
   const Json made = answer.expect_ok(what).json(what);
+  allow(json_get_or<int>(made, "connections", 1, what));
   followed_ = json_get<std::int64_t>(made, "job", what);
   identities_[followed_] = json_get_or<std::string>(made, "identity", "", what);
   return followed_;
 }
 
 void AggregatorLink::send_first_weights(std::int64_t job, const std::string& file) {
-  client_.put(at(path_of_job(job, "/weights")), file, {"Content-Type: application/octet-stream"})
-      .expect_ok(url_ + ": sending the first weights");
+  constexpr int kLacksTensor = 412;
+  const std::string place = at(path_of_job(job, "/weights"));
+  const std::string what = url_ + ": sending the first weights";
+  // An aggregator that takes pieces also keeps public tensors. If it lacks them, the rest is sent
+  // in vain, so that must be the smaller part.
+  if (lanes_.allowed() > 1 && broken_upload_ != place) {
+    const std::string thin = rounds::without_public_tensors(file);
+    if (2 * thin.size() < file.size()) {
+      const std::string whole =
+          (naming(job).empty() ? "?whole=" : "&whole=") + std::to_string(file.size());
+      const http::Answer answer = upload(place + whole, leaving(thin));
+      if (answer.status != kLacksTensor) {
+        answer.expect_ok(what);
+        return;
+      }
+    }
+  }
+  upload(place, leaving(file)).expect_ok(what);
 }
 
 std::string AggregatorLink::control(std::int64_t job, const std::string& what,
@@ -301,7 +315,7 @@ std::string AggregatorLink::control(std::int64_t job, const std::string& what,
   const std::string doing = url_ + ": job " + std::to_string(job) + ": " + what;
   const std::string path = path_of_job(job, "/" + what);
   const http::Answer answer = ask([&] {
-    return client_.post_json(at(path), {{"reason", reason}});
+    return client().post_json(at(path), {{"reason", reason}});
   });
   const Json json = answer.expect_ok(doing).json(doing);
   if (json_get_or<bool>(json, "stopped", false, doing)) return "stopped";
@@ -316,7 +330,7 @@ rounds::JobStatus AggregatorLink::status(std::optional<std::int64_t> job) {
   const bool known = known_ && known_->path == path && !known_->tag.empty();
   std::vector<std::string> headers;
   if (known) headers.push_back("If-None-Match: " + known_->tag);
-  const http::Answer answer = ask([&] { return client_.get(at(path), headers); });
+  const http::Answer answer = ask([&] { return client().get(at(path), headers); });
   if (known && answer.status == 304) {
     return aged(known_->status, std::chrono::duration<double>(now - known_->when).count());
   }
@@ -332,7 +346,7 @@ rounds::JobStatus AggregatorLink::status(std::optional<std::int64_t> job) {
 
 std::vector<DonePart> AggregatorLink::computed_parts(std::int64_t job) {
   const std::string number = std::to_string(job), what = url_ + ": results of job " + number;
-  const http::Answer answer = ask([&] { return client_.get(at(path_of_job(job, "/results"))); });
+  const http::Answer answer = ask([&] { return client().get(at(path_of_job(job, "/results"))); });
   const Json json = answer.expect_ok(what).json(what);
   const auto workers = json_get_or<std::vector<std::string>>(json, "workers", {}, what);
   std::vector<DonePart> done;
@@ -343,7 +357,7 @@ std::vector<DonePart> AggregatorLink::computed_parts(std::int64_t job) {
 
 void AggregatorLink::bar(std::int64_t job, const std::string& worker, const std::string& why) {
   ask([&] {
-    return client_.post_json(at(path_of_job(job, "/bar")), {{"worker", worker}, {"reason", why}});
+    return client().post_json(at(path_of_job(job, "/bar")), {{"worker", worker}, {"reason", why}});
   }).expect_ok(url_ + ": barring a worker");
 }
 
@@ -355,7 +369,9 @@ std::string AggregatorLink::computed(std::int64_t job, std::int64_t part) {
 
 Json AggregatorLink::owner() {
   try {
-    return ask([&] { return client_.get(at("/v1/owner")); }).expect_ok(url_).json(url_);
+    Json owner = ask([&] { return client().get(at("/v1/owner")); }).expect_ok(url_).json(url_);
+    allow(json_get_or<int>(owner, "connections", 1, url_));
+    return owner;
   } catch (const Error& error) {
     if (error.code() != Errc::not_found) throw;
     throw Error(Errc::refused, url_ + " cannot keep images; its operator must update fragagg");
@@ -365,33 +381,30 @@ Json AggregatorLink::owner() {
 void AggregatorLink::send_data(const std::string& id, const std::string& name,
                                const FileReader& file,
                                const std::function<void(std::uint64_t)>& sent) {
-  constexpr std::uint64_t kAtOnce = std::uint64_t{32} << 20;
   const std::string place = hosted_at(url_) + "/" + id + "/" + name;
-  const std::string what = url_ + ": sending " + name;
-  if (client_.head(place).status == 200) return sent(file.size());
-  for (std::uint64_t first = 0; first < file.size(); first += kAtOnce) {
-    const std::uint64_t count = std::min(kAtOnce, file.size() - first);
-    const std::string range = "Content-Range: bytes " + std::to_string(first) + "-" +
-                              std::to_string(first + count - 1) + "/" + std::to_string(file.size());
-    const http::Answer answer = client_.put(place, file.read(first, count),
-                                            {"Content-Type: application/octet-stream", range});
-    if (answer.status == 409 && answer.headers.contains("upload-offset"))
-      throw Error(Errc::unavailable, what + ": the aggregator has lost its first part");
-    answer.expect_ok(what);
-    sent(count);
-  }
+  if (client().head(place).status == 200) return sent(file.size());
+  std::mutex mutex;
+  const LeavingFile content{.size = file.size(),
+                            .read = [&](auto first, auto count) { return file.read(first, count); },
+                            .count =
+                                [&](std::uint64_t bytes) {
+                                  const std::lock_guard lock(mutex);
+                                  sent(bytes);
+                                }};
+  // An earlier command may have left a part of it.
+  lanes_.put(place, content, true).expect_ok(url_ + ": sending " + name);
 }
 
 void AggregatorLink::remove(std::int64_t job) {
   const std::string number = std::to_string(job);
   ask([&] {
-    return client_.remove(at(path_of_job(job)));
+    return client().remove(at(path_of_job(job)));
   }).expect_ok(url_ + ": removing job " + number);
 }
 
 Json AggregatorLink::grid() {
   const std::string what = url_ + ": the grid";
-  const http::Answer answer = client_.get(at("/v1/grid"));
+  const http::Answer answer = client().get(at("/v1/grid"));
   if (answer.status != 404) return ask([&] { return answer; }).expect_ok(what).json(what);
   jobs();  // it may be no aggregator at all
   throw Error(Errc::refused, url_ + " does not list its workers; its operator must update fragagg");
@@ -399,7 +412,7 @@ Json AggregatorLink::grid() {
 
 Json AggregatorLink::jobs() {
   const std::string what = url_ + ": list of jobs";
-  return ask([&] { return client_.get(at("/v1/jobs")); }).expect_ok(what).json(what);
+  return ask([&] { return client().get(at("/v1/jobs")); }).expect_ok(what).json(what);
 }
 
 JobBrief AggregatorLink::brief(std::int64_t job) {

@@ -19,6 +19,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/http/client/client.h"
 #include "libfrag/rounds/messages.h"
+#include "trainer/distributed/client/lanes.h"
 
 namespace frag::trainer {
 
@@ -30,6 +31,7 @@ struct Offered {
   TaskState state = TaskState::wait;
   Lease lease{};                      // valid if state is task
   std::chrono::seconds come_back{0};  // if state is wait: the pause before the next request
+  bool wants_link = false;            // the same: the worker should measure its link
 };
 
 enum class Reception {
@@ -83,9 +85,14 @@ class AggregatorLink {
 
   // From now on, requests end with Errc::interrupted after this time, not because of a signal.
   void end_after(std::chrono::milliseconds time);
+  // The same once this returns true; any thread may call it.
+  void end_if(const std::function<bool()>& cancelled) { lanes_.set_cancelled(cancelled); }
+
+  // Large transfers use that many connections from now on, as a lease has allowed.
+  void allow(int connections) { lanes_.allow(connections); }
 
   // From now on, sends the token of a worker that joined before.
-  void act_as(const std::string& token) { client_.set_bearer_token(token); }
+  void act_as(const std::string& token) { lanes_.set_bearer_token(token); }
 
   // What requests for work and note_absence() say about this machine.
   void describe(rounds::Machine machine) { machine_ = std::move(machine); }
@@ -96,16 +103,21 @@ class AggregatorLink {
   // links.
   std::string join(const std::string& name);
   // Asks for a task; the aggregator may wait up to `wait_s` seconds before it answers.
-  Offered<rounds::Lease> ask_for_task(double wait_s, const rounds::Abilities& can = {});
+  Offered<rounds::Lease> ask_for_task(double wait_s, const rounds::Abilities& can = {},
+                                      const rounds::Activity& told = {});
   // Version `version` as a safetensors file. Throws AnswerError with status 410 if it is no longer
-  // kept. After Errc::unavailable the next call for the same version resumes the transfer; so does
-  // send_result for the same task.
+  // kept. After Errc::unavailable the next call for the same version resumes the transfer; so do
+  // all uploads.
   std::string weights(std::int64_t version);
-  // The first bytes of that file, unchecked; empty if the aggregator does not send just these.
-  std::string beginning_of_weights(std::int64_t version, std::uint64_t bytes);
+  // For one who has parts of that file already: as Lanes::begin() and Lanes::fill(), unchecked.
+  // With `since`, the file is that of the steps from that version on.
+  ArrivingFile begin_weights(std::int64_t version, std::uint64_t wanted);
+  void fill_weights(std::int64_t version, ArrivingFile& file,
+                    std::optional<std::int64_t> since = {});
+
   ResultAnswer send_result(const std::string& task, const std::string& file);
-  // `path` as path_of(). False if the lease is lost. `trouble` says why its task is stuck.
-  bool heartbeat(const std::string& path, const std::string& trouble = {});
+  // `path` as path_of(). False if the lease is lost.
+  bool heartbeat(const std::string& path, rounds::Beat beat = {});
   // Frees the lease at once, so that another worker can take it.
   void give_up(const std::string& path, const LeaseFailure& failure = {});
   // Stops the job of this lease, because its dataset must no longer be used.
@@ -135,7 +147,8 @@ class AggregatorLink {
 
   // What an invited owner keeps there, as GET /v1/owner has it.
   Json owner();
-  // Adds a file to the copy of that dataset, unless it is there. `sent` gets its bytes in steps.
+  // Adds a file to the copy of that dataset, unless it is there. `sent` gets its bytes in steps,
+  // from one thread at a time.
   void send_data(const std::string& id, const std::string& name, const FileReader& file,
                  const std::function<void(std::uint64_t)>& sent);
 
@@ -153,8 +166,9 @@ class AggregatorLink {
   // accepted, the error says what the user can do.
   http::Answer ask(const std::function<http::Answer()>& send) const;
   std::string download(const std::string& path, const std::string& what);
-  http::Answer put_result(const std::string& path, const std::string& file);
-  std::uint64_t kept_of(const std::string& path);
+  http::Answer upload(const std::string& place, const LeavingFile& file);
+  std::string name_of_weights(std::int64_t version) const;
+  http::Client& client() { return lanes_.first(); }
   std::string at(const std::string& path) const { return url_ + path; }
   // The query that names the job's identity, if it is known.
   std::string naming(std::int64_t job) const;
@@ -163,7 +177,7 @@ class AggregatorLink {
 
   std::string url_;
   bool has_token_;  // the user gave one
-  http::Client client_;
+  Lanes lanes_;
   rounds::Machine machine_;
   std::map<std::int64_t, std::string> identities_;  // by job
   std::int64_t followed_ =
@@ -171,6 +185,7 @@ class AggregatorLink {
   // Left by an interrupted transfer, for the next attempt.
   std::string arriving_path_;
   http::PartialBody arriving_;
+  std::optional<ArrivingFile> arriving_in_pieces_;
   std::string broken_upload_;  // its path
   // The last status received.
   struct KnownStatus {

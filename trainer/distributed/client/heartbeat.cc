@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/distributed/client/heartbeat.h"
+#include "libfrag/base/stop.h"
 
 #include <algorithm>
 #include <chrono>
@@ -29,9 +30,11 @@ void Heartbeat::tell_trouble(const std::string& trouble) const {
 
 void Heartbeat::run() {
   AggregatorLink link(options_.url, options_.token);
-  const std::chrono::duration<double> period(std::max(0.05, options_.lease_s / 3.0));
+  link.end_if([this] { return stop_ || stop_requested(); });
+  const std::chrono::duration<double> period(
+      std::max(0.05, options_.beat_s > 0 ? options_.beat_s : options_.lease_s / 3.0));
   std::unique_lock lock(mutex_);
-  while (!wake_.wait_for(lock, period, [this] { return stop_; })) {
+  while (!wake_.wait_for(lock, period, [this] { return stop_.load(); })) {
     const std::string trouble = trouble_;
     lock.unlock();
     if (!beat(link, trouble)) return;
@@ -41,7 +44,9 @@ void Heartbeat::run() {
 
 bool Heartbeat::beat(AggregatorLink& link, const std::string& trouble) {
   try {
-    return link.heartbeat(options_.path, trouble) || !look_at_job();
+    rounds::Beat said = options_.progress();
+    said.trouble = trouble;
+    return link.heartbeat(options_.path, said) || !look_at_job();
   } catch (const Error& error) {
     // Other errors: retry at the next beat. The worker's own requests report a lasting problem.
     return error.code() != Errc::not_found;
@@ -50,7 +55,9 @@ bool Heartbeat::beat(AggregatorLink& link, const std::string& trouble) {
 
 bool Heartbeat::look_at_job() {
   try {
-    why_ = options_.why_over(AggregatorLink(options_.url, options_.join_token).brief(options_.job));
+    AggregatorLink link(options_.url, options_.join_token);
+    link.end_if([this] { return stop_ || stop_requested(); });
+    why_ = options_.why_over(link.brief(options_.job));
   } catch (const Error& error) {
     if (error.code() != Errc::not_found) return false;  // not known yet
     why_ = "the job was removed";

@@ -26,14 +26,17 @@ struct HeartbeatOptions {
   // Called when a lease is lost, on the heartbeat thread: returns why the result is no longer
   // needed, or "" if it may still count.
   std::function<std::string(const JobBrief&)> why_over;
+  double beat_s = 0;  // as in Travel
+  // Called for each beat, on that thread: the phase and the progress of the task.
+  std::function<rounds::Beat()> progress = [] { return rounds::Beat(); };
 };
 
 class Heartbeat {
  public:
-  // Beats every lease_s / 3 seconds until destroyed. If the aggregator does not answer, it retries
+  // Beats every beat_s seconds until destroyed. If the aggregator does not answer, it retries
   // at the next beat, because the lease may outlast a restart; after a 404 it stops.
   explicit Heartbeat(HeartbeatOptions options);
-  // Waits for a beat in progress.
+  // Breaks off a beat in progress.
   ~Heartbeat();
   Heartbeat(const Heartbeat&) = delete;
   Heartbeat& operator=(const Heartbeat&) = delete;
@@ -46,11 +49,11 @@ class Heartbeat {
   // The next beats say why the task is stuck; empty: it continues. Thread-safe.
   void tell_trouble(const std::string& trouble) const;
 
-  // Calls `read(cancelled)`, like SampleReader::read, and retries while mirrors do not answer.
+  // Calls `read(cancelled)`, like SampleReader::read, and retries while `whom` does not answer.
   // Throws GivenUp once the lease is no longer wanted.
   template <class Read>
-  auto read_while_wanted(Read read) const {
-    return RetryPolicy("the job's mirrors").persist([&] {
+  auto read_while_wanted(Read read, const std::string& whom = "the job's mirrors") const {
+    return RetryPolicy(whom).persist([&] {
       expect_wanted();
       try {
         auto answer = read([this] { return !wanted(); });
@@ -58,7 +61,8 @@ class Heartbeat {
         return answer;
       } catch (const Error& error) {
         expect_wanted();  // GivenUp is then the better reason
-        if (error.code() == Errc::unavailable) tell_trouble(error.what());
+        if (is_outage(error) || (error.code() == Errc::unavailable && whom != options_.url))
+          tell_trouble(error.what());
         throw;
       }
     });
@@ -75,10 +79,10 @@ class Heartbeat {
 
   std::string why_;  // written before over_ is set
   std::atomic<bool> over_{false};
-  mutable std::mutex mutex_;  // guards trouble_ and stop_
+  mutable std::mutex mutex_;  // guards trouble_, and changes of stop_
   mutable std::string trouble_;
   std::condition_variable wake_;
-  bool stop_ = false;
+  std::atomic<bool> stop_ = false;
   std::thread thread_;  // last: it uses all of the above
 };
 

@@ -25,6 +25,10 @@ const http::AnswerError* says_later(const Error& error) {
 
 }  // namespace
 
+bool is_outage(const Error& error) {
+  return error.code() == Errc::unavailable && says_later(error) == nullptr;
+}
+
 void RetryPolicy::pause(Outage& outage, const Error& error) const {
   const http::AnswerError* later = says_later(error);
   const auto limit = static_cast<double>(limit_.count());

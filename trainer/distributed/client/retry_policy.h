@@ -11,6 +11,9 @@
 
 namespace frag::trainer {
 
+// Whether no answer came, or one that says neither what to do nor when to come back.
+bool is_outage(const Error& error);
+
 class RetryPolicy {
  public:
   // `whom` names the server in messages, after "no answer from". `limit` is the longest outage

@@ -40,6 +40,8 @@ constexpr JobKey kJobKeys[] = {
      "arrived, otherwise it is extended; pause: the job pauses until it is resumed"},
     {"", "at_least", "Results that close needs"},
     {"", "lease_s", "Seconds without a heartbeat until a worker counts as lost"},
+    {"", "repeat_after",
+     "A waiting worker repeats a task that takes this many times the usual time; 0: never", "2"},
     {"", "work", "equal: all workers draw as much; speed: slower ones draw less (not with steps)"},
     {"", "norm_factor",
      "Refuse results that change a tensor this many times more than others do; 0: off", "100"},
@@ -72,7 +74,11 @@ constexpr JobKey kJobKeys[] = {
      "Instead of balance: shares for each node, as in [{gel = 2, pore = 1}, {gel = 1, pore = 2}]",
      "none"},
 
-    {"compression", "wire", "How changes are sent: fp32, fp16, or dgc (only the largest entries)"},
+    {"compression", "wire",
+     "How changes are sent: fp32, fp16, dgc (only the largest entries), or bits (one or two bits "
+     "per weight, in both directions)"},
+    {"compression", "bits", "For bits: 1 or 2. With 1, workers keep the rest for their next task",
+     "2"},
     {"compression", "ratio", "For dgc: share of the entries to send, up to 0.3", "0.025"},
     {"compression", "ternary",
      "For dgc: send signs and a mean magnitude per tensor, not the values", "true"},

@@ -48,6 +48,8 @@ std::vector<std::string> JobNews::lines(const rounds::JobStatus& status) {
     news.push_back("too few able workers: " + status.shortage);
   if (std::exchange(stranded_, status.stranded) != status.stranded && !status.stranded.empty())
     news.push_back("stranded: " + status.stranded);
+  if (!status.links.empty() && !std::exchange(has_told_links_, true))
+    news.push_back(format_links(status));
   if (!news.empty()) reminded_ = now;
   return news;
 }

@@ -29,6 +29,7 @@ class JobNews {
   std::int64_t event_ = 0;
   std::int64_t ahead_ = 0;
   std::string trouble_, stranded_, shortage_;
+  bool has_told_links_ = false;
   std::set<std::string> failures_;
   std::chrono::steady_clock::time_point reminded_ = std::chrono::steady_clock::now();
 };

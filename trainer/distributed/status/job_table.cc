@@ -56,19 +56,44 @@ std::string format_rounds(const JobStatus& status) {
   return table.text();
 }
 
+// "training (upload)"
+std::string with_phase(const std::string& state, const rounds::Activity& activity) {
+  return activity.phase.empty() ? state : state + " (" + printable(activity.phase) + ")";
+}
+
+// Where the time of each worker's newest task went; empty if none has said.
+std::string format_spent(const std::vector<std::pair<std::string, rounds::Activity>>& workers) {
+  const auto transfer = [](double seconds, std::uint64_t bytes) {
+    return format_fixed(seconds, 1) + " s, " + format_bytes(bytes);
+  };
+  TextTable table({"newest task of", "download", "computing", "upload"});
+  bool has_rows = false;
+  for (const auto& [name, activity] : workers) {
+    if (!activity.spent) continue;
+    const rounds::Spent& spent = *activity.spent;
+    table.add({name, transfer(spent.download_s, spent.download_bytes),
+               format_fixed(spent.compute_s, 1) + " s",
+               transfer(spent.upload_s, spent.upload_bytes)});
+    has_rows = true;
+  }
+  return has_rows ? "\n" + table.text() : "";
+}
+
 std::string format_workers(const JobStatus& status) {
   const bool speeds =
       std::ranges::any_of(status.workers, [](const auto& worker) { return worker.speed > 0; });
   std::vector<std::string> header{"worker", "state", "taken", "late"};
   if (speeds) header.push_back("fragments/s");
   TextTable table(header);
+  std::vector<std::pair<std::string, rounds::Activity>> activities;
   for (const WorkerStatus& worker : status.workers) {
-    std::vector<std::string> cells{worker.name, worker.state, std::to_string(worker.taken),
-                                   std::to_string(worker.late)};
+    activities.emplace_back(worker.name, worker.activity);
+    std::vector<std::string> cells{worker.name, with_phase(worker.state, worker.activity),
+                                   std::to_string(worker.taken), std::to_string(worker.late)};
     if (speeds) cells.push_back(worker.speed > 0 ? format_fixed(worker.speed, 1) : "");
     table.add(cells);
   }
-  return table.text();
+  return table.text() + format_spent(activities);
 }
 
 std::string format_measurements(const JobStatus& status) {
@@ -110,11 +135,16 @@ std::vector<std::string> failure_lines(const JobStatus& status) {
   return lines;
 }
 
+std::string format_links(const JobStatus& status) {
+  return "links are the limit: " + printable(status.links);
+}
+
 std::string format_job(const JobStatus& status) {
   std::string text = format_headline(status) + "\n";
   if (!status.trouble.empty()) text += "cannot continue: " + status.trouble + "\n";
   if (!status.shortage.empty()) text += "too few able workers: " + status.shortage + "\n";
   if (!status.stranded.empty()) text += "stranded: " + status.stranded + "\n";
+  if (!status.links.empty()) text += format_links(status) + "\n";
   for (const std::string& line : failure_lines(status)) text += line + "\n";
   if (!status.history.empty()) text += "\n" + format_rounds(status);
   if (status.earlier.closed > 0) {
@@ -151,10 +181,13 @@ std::string format_grid(const Json& grid) {
   };
   TextTable workers({"worker", "state", "fragments/s", "device", "system"});
   std::string reasons;
+  std::vector<std::pair<std::string, rounds::Activity>> activities;
   for (const Json& one : list("workers")) {
     const auto speed = json_get<double>(one, "speed", what);
-    workers.add({text(one, "name"), text(one, "state"), speed > 0 ? format_fixed(speed, 1) : "",
-                 text(one, "device"), text(one, "system")});
+    activities.emplace_back(text(one, "name"), rounds::activity_in(one));
+    workers.add({text(one, "name"), with_phase(text(one, "state"), activities.back().second),
+                 speed > 0 ? format_fixed(speed, 1) : "", text(one, "device"),
+                 text(one, "system")});
     if (!text(one, "reason").empty())
       reasons +=
           text(one, "name") + " is " + text(one, "state") + ": " + text(one, "reason") + "\n";
@@ -170,7 +203,8 @@ std::string format_grid(const Json& grid) {
                 format_bytes(json_get<std::uint64_t>(one, "quota", what))});
   }
   return (list("workers").empty() ? "No worker has been here in the last day.\n" : workers.text()) +
-         reasons + "\n" + (list("queue").empty() ? "No job runs or waits.\n" : queue.text()) +
+         reasons + format_spent(activities) + "\n" +
+         (list("queue").empty() ? "No job runs or waits.\n" : queue.text()) +
          (list("owners").empty() ? "" : "\n" + owners.text());
 }
 

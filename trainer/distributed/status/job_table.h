@@ -40,4 +40,7 @@ std::string format_jobs(const Json& list);
 // The same for GET /v1/grid; its lines may be wider.
 std::string format_grid(const Json& grid);
 
+// For a status that has `links`.
+std::string format_links(const rounds::JobStatus& status);
+
 }  // namespace frag::trainer

@@ -107,6 +107,7 @@ std::vector<std::string> head_lines(const JobStatus& status, std::size_t width) 
   if (!status.trouble.empty()) lines.push_back("cannot continue: " + status.trouble);
   if (!status.shortage.empty()) lines.push_back("too few able workers: " + status.shortage);
   if (!status.stranded.empty()) lines.push_back("stranded: " + status.stranded);
+  if (!status.links.empty()) lines.push_back(format_links(status));
   std::ranges::move(failure_lines(status), std::back_inserter(lines));
   lines.push_back(bar(totals.closed, status.rounds) + std::to_string(totals.closed) + " of " +
                   count_of(static_cast<std::uint64_t>(status.rounds), "round") +
@@ -216,6 +217,7 @@ std::vector<std::string> change_lines(const JobStatus& before, const JobStatus& 
     lines.push_back("too few able workers: " + now.shortage);
   if (before.stranded != now.stranded && !now.stranded.empty())
     lines.push_back("stranded: " + now.stranded);
+  if (before.links.empty() && !now.links.empty()) lines.push_back(format_links(now));
   if (before.state != now.state || before.reason != now.reason || before.ahead != now.ahead)
     lines.push_back(format_headline(now));
   for (std::string& line : lines) line = fitted(line, line.size());

@@ -96,7 +96,8 @@ void Evaluator::measure_or_stop(const rounds::EvaluationLease& lease) {
 void Evaluator::measure(const rounds::EvaluationLease& lease) {
   const ModuleFile* module = learner_.admit(lease.job, lease.model, lease.module_sha256);
   const Heartbeat heartbeat(beating(lease));
-  const rounds::ModelWeights& weights = membership_.weights(lease.weights, lease.weights_digest);
+  const rounds::ModelWeights& weights = membership_.weights(
+      {lease.job, lease.weights, lease.round == 0, lease.weights_digest, lease.travel}, heartbeat);
   const FragmentSet& set = draw(lease, card_of_lease(lease, weights.layout), heartbeat);
   const rounds::Measurement measurement = learner_.measure(lease, weights, set, module);
   const bool wanted =

@@ -16,6 +16,8 @@ namespace frag::trainer {
 
 namespace {
 
+constexpr char kRestOfBits[] = "unsent";  // in files of kept state
+
 // An optimizer may start from zero, so a folder that cannot be used must not stop the training.
 void expect_owed(const TaskPlan& plan, const Error& error) {
   if (plan.owes || error.code() != Errc::io) throw;
@@ -42,12 +44,14 @@ void keep_if_possible(TaskMemory& memory, const TaskKey& key, const TaskPlan& pl
 
 std::string write(const rounds::ModelWeights& change, const rounds::TensorLayout& base,
                   const rounds::SparseChange& largest, const rounds::ResultReport& report,
-                  const rounds::Compression& compression) {
+                  const rounds::Compression& compression, std::vector<float>* rest) {
   switch (compression.wire) {
     case rounds::Wire::fp32:
       return write_result(change, report, rounds::Width::full);
     case rounds::Wire::fp16:
       return write_result(change, report, rounds::Width::half);
+    case rounds::Wire::bits:
+      return write_result_in_bits(change, base, compression.bits, report, rest);
     case rounds::Wire::dgc:
       break;
   }
@@ -87,17 +91,25 @@ TaskResult do_task(Learner& learner, const TaskInput& input, TaskMemory& memory,
   if (!pull) learner.weigh(change, input);
 
   PartlySent part;
-  if (sparse) part = send_largest(change, start.layout, std::move(kept), plan);
+  if (sparse) part = send_largest(change, start.layout, std::exchange(kept, {}), plan);
+  // What a single bit leaves out goes with the next change, unless this result does not count.
+  std::vector<float>* rest = nullptr;
+  if (plan.lease.compression.bits_of_steps() == 1) {
+    part.kept = {.before = {}, .taken = kept, .refused = {}, .unchanged = kept};
+    rest = &part.kept.taken[kRestOfBits];
+  }
+  std::string file =
+      write(change, start.layout, part.sent, trained.report, plan.lease.compression, rest);
   if (plan.keeps) {
     KeptTask next = pull ? pull->kept() : std::move(part.kept);
     // After a refused result, the optimizer continues as if the task had not been.
     if (plan.lease.local.state == OptimizerState::worker) {
-      next.unchanged = own_part(std::move(optimiser));
+      next.unchanged.merge(own_part(std::move(optimiser)));
       next.taken.merge(trained.optimiser);
     }
     keep_if_possible(memory, key, plan, std::move(next));
   }
-  return {.file = write(change, start.layout, part.sent, trained.report, plan.lease.compression),
+  return {.file = std::move(file),
           .report = trained.report,
           .images_per_second = trained.images_per_second,
           .joules = energy.take()};

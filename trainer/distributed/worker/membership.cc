@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/distributed/worker/membership.h"
 #include "libfrag/base/events.h"
-#include "trainer/distributed/worker/lease_checks.h"
 
 #include <system_error>
 #include <utility>
 
 namespace frag::trainer {
 namespace {
-
-constexpr int kGone = 410;
 
 LeaseFailure failure_of(const std::exception& thrown, const WorkerOptions& options) {
   const auto* error = dynamic_cast<const Error*>(&thrown);
@@ -28,25 +25,6 @@ Membership::Membership(WorkerOptions options)
   link_.describe(machine_of(options_));
   token_ = persist([this] { return link_.join(options_.name); });
   say("joined " + link_.url());
-}
-
-const rounds::ModelWeights& Membership::weights(std::int64_t version, const std::string& digest) {
-  if (const std::uint64_t bytes = weights_.changing_bytes();
-      bytes > 0 && !digest.empty() && digest != weights_.digest())
-    weights_.renew(persist([&] { return link_.beginning_of_weights(version, bytes); }), digest);
-  const auto& weights = weights_.get(
-      version, [&] { return fetch_weights(version); }, digest);
-  check_digest("what " + link_.url() + " sent", version, digest, weights_.digest());
-  return weights;
-}
-
-std::string Membership::fetch_weights(std::int64_t version) {
-  try {
-    return persist([&] { return link_.weights(version); });
-  } catch (const http::AnswerError& error) {
-    if (error.status() != kGone) throw;
-    throw GivenUp{error.what()};
-  }
 }
 
 void Membership::do_or_give_up(const std::function<void()>& work, const std::string& path) {

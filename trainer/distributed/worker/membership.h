@@ -16,7 +16,7 @@
 #include "trainer/distributed/client/aggregator_link.h"
 #include "trainer/distributed/client/given_up.h"
 #include "trainer/distributed/client/retry_policy.h"
-#include "trainer/distributed/worker/version_in_memory.h"
+#include "trainer/distributed/worker/version_fetch.h"
 #include "trainer/distributed/worker/worker.h"
 
 namespace frag::trainer {
@@ -44,10 +44,10 @@ class Membership {
   bool serve(const std::function<Offered<Lease>(double)>& ask,
              const std::function<void(const Lease&)>& work, std::optional<double> minutes);
 
-  // The weights of a version, valid until the next call. Fixed tensors are fetched once. Throws
-  // GivenUp if the aggregator no longer keeps them; errors as check_digest() for the lease's
-  // `digest`.
-  const rounds::ModelWeights& weights(std::int64_t version, const std::string& digest);
+  // As VersionFetch::get().
+  const rounds::ModelWeights& weights(const WantedVersion& wanted, const Heartbeat& heartbeat) {
+    return weights_.get(wanted, heartbeat);
+  }
   // Of the file that those came from.
   const std::string& weights_digest() const { return weights_.digest(); }
 
@@ -59,7 +59,6 @@ class Membership {
   void do_or_give_up(const std::function<void()>& work, const std::string& path);
   // Tells a failure.
   void give_up_lease(const std::string& path, const LeaseFailure& failure = {});
-  std::string fetch_weights(std::int64_t version);
 
   // Shorter than the aggregator's own limit, so that the worker notices a stop soon.
   static constexpr double kPollSeconds = 4;
@@ -69,7 +68,7 @@ class Membership {
   AggregatorLink link_;
   RetryPolicy retry_;
   std::string token_;
-  VersionInMemory weights_;
+  VersionFetch weights_{link_};
 };
 
 template <class Lease>

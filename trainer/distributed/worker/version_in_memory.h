@@ -6,7 +6,9 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <string_view>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/weights/model_weights.h"
@@ -24,6 +26,7 @@ class VersionInMemory {
       version_ = kNone;  // in case reading fails
       std::string file = read();
       digest_ = xxh3_128_hex(file);
+      header_ = file.substr(0, rounds::header_bytes(file));
       weights_ = rounds::read_weights(rounds::parse_weights(std::move(file)));
     }
     version_ = version;
@@ -36,6 +39,16 @@ class VersionInMemory {
   // digest. Returns whether it has.
   bool renew(std::string beginning, const std::string& digest);
 
+  // Applies steps of `step_bytes` each (libfrag/weights/few_bits.h). Returns whether its file then
+  // has this digest; otherwise it holds no version any more.
+  bool advance(std::string_view steps, std::uint64_t step_bytes, const std::string& digest);
+
+  // nullopt if it holds none.
+  std::optional<std::int64_t> version() const {
+    return version_ == kNone ? std::nullopt : std::optional(version_);
+  }
+  std::uint64_t file_bytes() const { return weights_.layout.file_bytes; }
+
   // XXH3-128 of their file.
   const std::string& digest() const { return digest_; }
 
@@ -44,7 +57,7 @@ class VersionInMemory {
 
   std::int64_t version_ = kNone;
   rounds::ModelWeights weights_;
-  std::string digest_;
+  std::string header_, digest_;
 };
 
 }  // namespace frag::trainer

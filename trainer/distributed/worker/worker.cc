@@ -13,12 +13,15 @@
 #include "libfrag/base/text.h"
 #include "libfrag/fetch/private_folder.h"
 #include "libfrag/fetch/withdrawals.h"
+#include "libfrag/rounds/abilities.h"
 #include "libfrag/rounds/result_writer.h"
 #include "trainer/data/batch_feed.h"
 #include "trainer/distributed/client/heartbeat.h"
+#include "trainer/distributed/client/link_probe.h"
 #include "trainer/distributed/worker/lease_checks.h"
 #include "trainer/distributed/worker/local_task.h"
 #include "trainer/distributed/worker/membership.h"
+#include "trainer/distributed/worker/task_meter.h"
 
 namespace frag::trainer {
 namespace {
@@ -72,8 +75,14 @@ ReadFragments patient(ReadFragments read, const Heartbeat& heartbeat) {
 // A worker with data of its own reads no other.
 rounds::Abilities abilities_of(const WorkerOptions& options, const Learner& learner) {
   rounds::Abilities can = options.data.empty() ? learner.kinds() : rounds::Abilities();
-  if (!can.empty()) can.emplace_back(rounds::kReadsHosted);
+  if (!can.empty()) can.insert(can.end(), {rounds::kReadsHosted, rounds::kProbes});
+  if (!options.data.empty()) can.emplace_back(rounds::kHasOwnData);
+  can.emplace_back(rounds::kSendsBits);
   return can;
+}
+
+WantedVersion version_of(const rounds::Lease& lease) {
+  return {lease.job, lease.weights, lease.round == 1, lease.weights_digest, lease.travel};
 }
 
 class Worker {
@@ -91,10 +100,12 @@ class Worker {
   void run();
 
  private:
+  Offered<rounds::Lease> ask(double wait_s);
   void do_or_stop(rounds::Lease lease);
   void do_lease(const rounds::Lease& lease);
   void do_part(const rounds::Lease& lease);
-  Reception send(const rounds::Lease& lease, const std::string& file, const std::string& summary);
+  Reception send(const rounds::Lease& lease, const Heartbeat& heartbeat, const std::string& file,
+                 const std::string& summary);
   HeartbeatOptions beating(const TaskPlan& plan);
   TaskResult train(const TaskInput& input, const AfterStep& after_step);
 
@@ -107,16 +118,15 @@ class Worker {
   SampleReader reader_;
   Membership membership_;  // after reader_, because a worker without data must not join
 
+  std::optional<TaskMeter> meter_;  // of the newest task
+  rounds::Activity activity_;       // for the next request
   std::int64_t taken_ = 0;
   std::int64_t late_ = 0;
 };
 
 void Worker::run() {
   const bool has_ended = membership_.serve<rounds::Lease>(
-      [this](double wait_s) {
-        check_();
-        return membership_.link().ask_for_task(wait_s, can_);
-      },
+      [this](double wait_s) { return ask(wait_s); },
       [this](const rounds::Lease& lease) { do_or_stop(lease); }, wait_);
   if (!has_ended) return;
   membership_.say("the job has ended; " + count_of(static_cast<std::uint64_t>(taken_), "result") +
@@ -124,7 +134,17 @@ void Worker::run() {
   memory_.forget_others(TaskMemory::kNoJob);
 }
 
+Offered<rounds::Lease> Worker::ask(double wait_s) {
+  check_();
+  AggregatorLink& link = membership_.link();
+  Offered<rounds::Lease> offered = link.ask_for_task(wait_s, can_, activity_);
+  activity_.spent.reset();
+  if (offered.wants_link) activity_.link = probe_link(link.url(), membership_.token());
+  return offered;
+}
+
 void Worker::do_or_stop(rounds::Lease lease) {
+  meter_.emplace();
   if (lease.hosted) lease.mirrors = {hosted_at(membership_.link().url()) + "/" + lease.dataset};
   try {
     lease.compute ? do_part(lease) : do_lease(lease);
@@ -141,15 +161,17 @@ void Worker::do_lease(const rounds::Lease& lease) {
   const ModuleFile* module = learner_.admit(lease.job, lease.model, lease.module_sha256);
   const TaskPlan plan = plan_task(lease);
   const Heartbeat heartbeat(beating(plan));
-  const rounds::ModelWeights& start = membership_.weights(lease.weights, lease.weights_digest);
+  const rounds::ModelWeights& start = membership_.weights(version_of(lease), heartbeat);
   const ModelCard card = card_of_lease(lease, start.layout);
   TaskSample sample = heartbeat.read_while_wanted([&](const std::function<bool()>&) {
     check_();
     return reader_.open(plan.wanted, card);
   });
   sample.read = patient(std::move(sample.read), heartbeat);
+  meter_->computed();
   throttle_.start();
   const auto after_step = [&](const TaskProgress&) {
+    meter_->computed();
     check_();
     heartbeat.expect_wanted();
     throttle_.pause();
@@ -162,7 +184,7 @@ void Worker::do_lease(const rounds::Lease& lease) {
                         .start_digest = membership_.weights_digest()};
   const TaskResult result = train(input, after_step);
   // What it has kept back includes the refused change, and would spoil every later result.
-  if (send(lease, result.file, format_task(result)) == Reception::refused && plan.owes)
+  if (send(lease, heartbeat, result.file, format_task(result)) == Reception::refused && plan.owes)
     memory_.forget_others(TaskMemory::kNoJob);
 }
 
@@ -178,15 +200,17 @@ void Worker::do_part(const rounds::Lease& lease) {
   };
   const TaskPlan plan = plan_task(lease);
   const Heartbeat heartbeat(beating(plan));
-  const rounds::ModelWeights& weights = membership_.weights(lease.weights, lease.weights_digest);
+  const rounds::ModelWeights& weights = membership_.weights(version_of(lease), heartbeat);
   const auto began = std::chrono::steady_clock::now();
   const auto check = [&] {
     throw_if_stopped();
+    meter_->computed();
     heartbeat.tell_trouble("");
     check_();
     heartbeat.expect_wanted();
     throttle_.pause();
   };
+  meter_->computed();
   throttle_.start();
   ComputedPart part;
   try {
@@ -215,7 +239,8 @@ void Worker::do_part(const rounds::Lease& lease) {
   }
   const std::string done = count_of(static_cast<std::uint64_t>(part.fragments), "fragment") +
                            " in " + format_seconds(took.count());
-  send(lease, file, compute.kind + ", " + (part.failure().empty() ? done : part.failure()));
+  send(lease, heartbeat, file,
+       compute.kind + ", " + (part.failure().empty() ? done : part.failure()));
 }
 
 TaskResult Worker::train(const TaskInput& input, const AfterStep& after_step) {
@@ -245,13 +270,23 @@ HeartbeatOptions Worker::beating(const TaskPlan& plan) {
           .path = path_of(lease),
           .job = lease.job,
           .lease_s = lease.lease_s,
-          .why_over = why_over};
+          .why_over = why_over,
+          .beat_s = lease.travel.beat_s,
+          .progress = [this] { return meter_->beat(); }};
 }
 
-Reception Worker::send(const rounds::Lease& lease, const std::string& file,
-                       const std::string& summary) {
-  const ResultAnswer answer =
-      membership_.persist([&] { return membership_.link().send_result(lease.task, file); });
+Reception Worker::send(const rounds::Lease& lease, const Heartbeat& heartbeat,
+                       const std::string& file, const std::string& summary) {
+  meter_->begin_upload();
+  const ResultAnswer answer = membership_.persist([&] {
+    try {
+      return membership_.link().send_result(lease.task, file);
+    } catch (const Error& error) {
+      if (is_outage(error)) heartbeat.tell_trouble(error.what());
+      throw;
+    }
+  });
+  activity_.spent = meter_->finish();
   std::string line = "round " + std::to_string(lease.round) + ", part " +
                      std::to_string(lease.part) + ": " + summary + ", ";
   switch (answer.verdict) {

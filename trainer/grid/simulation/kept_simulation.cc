@@ -61,7 +61,9 @@ KeptSimulation::KeptSimulation(const fs::path& root, const PreparedJob& job,
     return;
   }
   try {
-    journal_ = json_get<std::vector<Json>>(parse_json(read_file(file), file), "calls", file);
+    const Json kept = parse_json(read_file(file), file);
+    journal_ = json_get<std::vector<Json>>(kept, "calls", file);
+    repeats_ = json_get_or<bool>(kept, "repeats", false, file);
     saved_calls_ = journal_.size();
     work_.load_from(state_after(saved_calls_));
   } catch (const std::exception& error) {
@@ -85,7 +87,8 @@ void KeptSimulation::save() {
   const fs::path state = state_after(calls_);
   remove_tree(state);
   work_.save_to(state);
-  write_file_atomic(folder_ / kSimulationJournal, Json{{"calls", journal_}}.dump());
+  write_file_atomic(folder_ / kSimulationJournal,
+                    Json{{"calls", journal_}, {"repeats", repeats_}}.dump());
   saved_calls_ = calls_;
   std::vector<fs::path> earlier;
   for (const auto& entry : fs::directory_iterator(folder_)) {
@@ -100,8 +103,10 @@ VirtualOutcome KeptSimulation::run(const RoundReport& report) {
     if (Clock::now() >= next_save_ || status.state == "finished") save();
     if (report) report(status, seconds);
   };
+  rounds::JobSpec job = job_.job;
+  if (!repeats_) job.repeat_after = 0;
   try {
-    return run_virtual_rounds(job_.job, fleet_, *this, save_and_report);
+    return run_virtual_rounds(job, fleet_, *this, save_and_report);
   } catch (const Error& error) {
     if (error.code() != Errc::interrupted) throw;
     save();

@@ -51,6 +51,7 @@ class KeptSimulation : private SimulatedWork {
   const std::filesystem::path folder_;
   std::optional<FileLock> lock_;
   Json journal_ = Json::array();
+  bool repeats_ = true;  // journals up to 0.6.0 are of rounds in which nobody repeated a straggler
   std::size_t calls_ = 0, saved_calls_ = 0;
   std::int64_t kept_rounds_ = 0;
   Clock::time_point next_save_{};

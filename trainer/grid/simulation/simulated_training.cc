@@ -7,7 +7,6 @@
 #include "libfrag/base/file.h"
 #include "libfrag/rounds/aggregate.h"
 #include "libfrag/rounds/result_check.h"
-#include "libfrag/rounds/rules/catalog.h"
 #include "trainer/distributed/worker/lease_checks.h"
 #include "trainer/grid/local_training/network_learner.h"
 
@@ -122,8 +121,7 @@ std::pair<std::string, std::uint64_t> SimulatedTraining::close(const rounds::Clo
   files.next = weights_path(closing.version);
   if (closing.round > 1) files.memory = memory_path(closing.base);
   files.next_memory = memory_path(closing.version);
-  const auto rule = rounds::make_rule(closing.rule, closing.step);
-  const rounds::Aggregated written = rounds::aggregate(files, *rule);
+  const rounds::Aggregated written = rounds::aggregate(files, closing.rule, closing.step);
   versions_.insert(closing.version);
   for (const auto& path : files.results) remove_file(path);
   remove_file(files.memory);

@@ -12,6 +12,7 @@
 #include "libfrag/rounds/dgc.h"
 #include "libfrag/rounds/memory_store.h"
 #include "libfrag/rounds/millis.h"
+#include "libfrag/weights/few_bits.h"
 #include "trainer/data/task_plan.h"
 
 namespace frag::trainer {
@@ -46,6 +47,7 @@ struct VirtualWorker {
   std::int64_t life = 0;  // incremented to cancel the events planned for the worker
   bool idle = false;      // in a long poll
   std::optional<rounds::Lease> lease;
+  std::optional<std::int64_t> version;  // that it holds
 };
 
 class VirtualRounds {
@@ -82,7 +84,8 @@ class VirtualRounds {
   void wake_idle();
 
   double request_seconds(std::uint64_t bytes);
-  double seconds_of(const VirtualWorker& worker, const rounds::Lease& lease);
+  double seconds_of(const VirtualWorker& worker, const rounds::Lease& lease,
+                    std::uint64_t download);
 
   const rounds::JobSpec& job_;
   const FleetSettings& fleet_;
@@ -183,6 +186,7 @@ void VirtualRounds::handle(const Event& event) {
       ++outcome_.vanished;
       ++worker.life;
       worker.lease.reset();
+      worker.version.reset();
       plan(event.worker, Happening::back, draw_exponential(random_, fleet_.away_s));
       break;
     case Happening::back:
@@ -227,8 +231,14 @@ void VirtualRounds::ask(std::size_t number) {
 void VirtualRounds::begin(std::size_t number, const rounds::Lease& lease) {
   VirtualWorker& worker = workers_[number];
   worker.lease = lease;
-  coordinator_.count_bytes(0, weights_bytes_);
-  const double seconds = seconds_of(worker, lease);
+  std::uint64_t download = weights_bytes_;
+  if (lease.compression.bits_of_steps() > 0 && worker.version) {
+    const auto steps = static_cast<std::uint64_t>(lease.weights - *worker.version);
+    download = std::min(download, steps * result_bytes(lease, weights_bytes_));
+  }
+  worker.version = lease.weights;
+  coordinator_.count_bytes(0, download);
+  const double seconds = seconds_of(worker, lease, download);
   if (random_.uniform() < fleet_.failures) {
     plan(number, Happening::vanish, seconds * random_.uniform());
   } else {
@@ -242,12 +252,13 @@ double VirtualRounds::request_seconds(std::uint64_t bytes) {
   return moving + draw_exponential(random_, fleet_.latency_s);
 }
 
-double VirtualRounds::seconds_of(const VirtualWorker& worker, const rounds::Lease& lease) {
+double VirtualRounds::seconds_of(const VirtualWorker& worker, const rounds::Lease& lease,
+                                 std::uint64_t download) {
   const TrainSpec& local = lease.local;
   const std::int64_t fragments =
       local.steps > 0 ? local.steps * local.batch : work_.fragments(lease) * local.epochs;
   const double training = static_cast<double>(fragments) / (fleet_.rate * worker.speed);
-  return request_seconds(weights_bytes_) + training +
+  return request_seconds(download) + training +
          request_seconds(result_bytes(lease, weights_bytes_));
 }
 
@@ -360,6 +371,8 @@ std::uint64_t result_bytes(const rounds::Lease& lease, std::uint64_t weights_byt
       return weights_bytes;
     case rounds::Wire::fp16:
       return weights_bytes / 2;
+    case rounds::Wire::bits:
+      return rounds::bytes_in_bits(weights_bytes / sizeof(float), lease.compression.bits);
     case rounds::Wire::dgc: {
       const double share = rounds::dgc_share(lease.compression, lease.draws());
       const double entries = share * static_cast<double>(weights_bytes) / sizeof(float);

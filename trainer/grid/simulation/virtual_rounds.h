@@ -51,7 +51,8 @@ class SimulatedWork {
 };
 
 // The size of the lease's result in transit, given the weights' size at full precision: half of it
-// for fp16; for dgc eight bytes (number and index) per entry in the share that is sent.
+// for fp16; for dgc eight bytes (number and index) per entry in the share that is sent; for bits
+// those of all numbers.
 std::uint64_t result_bytes(const rounds::Lease& lease, std::uint64_t weights_bytes);
 
 // Called after each closed round with the job's status and the virtual time in seconds.

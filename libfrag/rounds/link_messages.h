@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The parts of the messages in messages.h that are about the link between a worker and its
+// aggregator. Readers throw Errc::bad_input.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "libfrag/base/json.h"
+
+namespace frag::rounds {
+
+// How the files of a lease travel. Its keys stand in the lease; aggregators up to 0.6.0 send none.
+struct Travel {
+  static constexpr int kMostConnections = 8, kMostPieces = 4;
+
+  std::uint64_t weights_bytes = 0;  // of the version's file
+  std::uint64_t step_bytes = 0;     // of the step from one version to the next, if there are steps
+  int connections = 1;              // that the worker may use at once
+  double beat_s = 0;                // between two heartbeats; 0: a third of the lease
+
+  bool operator==(const Travel&) const = default;
+};
+
+void add_travel(Json& lease, const Travel& travel);
+Travel travel_in(const Json& lease);
+
+// What a heartbeat says about its task.
+struct Beat {
+  std::string trouble = {};  // why the worker cannot begin or continue so far
+  std::string phase = {};    // "download" | "compute" | "upload"; empty if it does not say
+  std::optional<std::int64_t> done = {};  // any count that grows while the task makes progress
+};
+
+Json to_json(const Beat& beat);
+Beat beat_from_json(const Json& json);
+
+// What a task has cost its worker. The download is that of weights, images and batches, and its
+// seconds are those in which the computing waited for it.
+struct Spent {
+  double download_s = 0;
+  std::uint64_t download_bytes = 0;
+  double compute_s = 0;
+  double upload_s = 0;
+  std::uint64_t upload_bytes = 0;
+
+  double transfer_s() const { return download_s + upload_s; }
+};
+
+Json to_json(const Spent& spent);
+Spent spent_from_json(const Json& json);
+
+// A worker's link as it has measured it.
+struct Link {
+  double down = 0, up = 0;  // bytes per second
+  double round_trip = 0;    // seconds
+};
+
+// The bytes that /v1/probe sends, and the most that it takes.
+inline constexpr std::uint64_t kBytesOfProbe = std::uint64_t{1} << 20;
+
+Json to_json(const Link& link);
+Link link_from_json(const Json& json);
+
+}  // namespace frag::rounds

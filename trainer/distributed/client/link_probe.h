@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Measures the link to an aggregator, so that owners can plan their rounds for it.
+#pragma once
+
+#include <string>
+
+#include "libfrag/rounds/link_messages.h"
+
+namespace frag::trainer {
+
+// Moves 1.5 MiB with the token of a worker that has joined, and takes 20 seconds at most. A
+// transfer that fails or runs out of time counts as very slow. Throws only Errc::interrupted.
+rounds::Link probe_link(const std::string& aggregator, const std::string& token);
+
+}  // namespace frag::trainer
