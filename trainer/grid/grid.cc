@@ -147,6 +147,22 @@ std::int64_t Grid::workers() {
   return std::max<std::int64_t>(1, present - std::ssize(findings_.wrong));
 }
 
+std::optional<std::vector<rounds::Link>> Grid::links() {
+  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(15);
+  while (true) {
+    const Json owner = persist([&] { return link_.owner(); });
+    if (!owner.contains("links")) return std::nullopt;
+    std::vector<rounds::Link> links;
+    for (const Json& link : owner["links"]) {
+      if (!link.is_null()) links.push_back(rounds::link_from_json(link));
+    }
+    // Workers measure only while no job runs.
+    if (links.size() == owner["links"].size() || std::chrono::steady_clock::now() > until)
+      return links;
+    if (wait_for_stop(kLookAtJobEvery)) throw_if_stopped();
+  }
+}
+
 std::uint64_t Grid::quota() {
   return json_get<std::uint64_t>(persist([&] { return link_.owner(); }), "quota", address());
 }

@@ -363,8 +363,8 @@ std::string MapStage::train(const std::vector<std::uint32_t>& sources, MapJob jo
   // A grid knows a job by its name, and may still have one that began with another tested network.
   const std::string first = tested_ ? xxh3_128_hex(read_file(tested_->weights)) : job.from;
   const JobRun run(data, task_.folder, key_ + first, task_.grid);
-  const JobFile file = run.planned([&](const std::string& name, std::int64_t workers) {
-    job.workers = workers;
+  const JobFile file = run.planned([&](const std::string& name, const Workforce& workforce) {
+    job.workforce = workforce;
     job.pastes = area_.lacks_borders;
     return plan_map_job(job, name);
   });

@@ -8,6 +8,7 @@
 #include "trainer/auto/plan/rules.h"
 #include "trainer/auto/plan/training_plan.h"
 #include "trainer/nn/models/unet_shape.h"
+#include "trainer/nn/network.h"
 
 namespace frag::trainer {
 
@@ -48,8 +49,8 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
   // Each node should take enough steps of its own. They drift apart in a round; one alone cannot.
   constexpr double kLeastStepsOfNode = 100, kStepsTogether = 20, kStepsAlone = 100;
   constexpr double kRateOfEncoder = 1e-3;
-  const std::int64_t nodes = std::clamp<std::int64_t>(std::llround(job.steps / kLeastStepsOfNode),
-                                                      1, std::min(job.workers, kMostNodes));
+  const std::int64_t nodes = std::clamp<std::int64_t>(
+      std::llround(job.steps / kLeastStepsOfNode), 1, std::min(job.workforce.workers, kMostNodes));
   // A short training lacks steps more than large batches. So nodes halve theirs, and the
   // aggregator's momentum lengthens what they agree on.
   const std::int64_t batch = job.scale.batch() / (nodes == 1 ? 1 : 2);
@@ -57,7 +58,13 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
                                : Json{{"name", "fedavgm"}, {"momentum", 0.5}, {"average", 0}};
   const double own_steps = job.steps * static_cast<double>(job.scale.batch()) /
                            static_cast<double>(batch) / workers_in_quorum(nodes);
-  const double rounds = std::ceil(own_steps / (nodes == 1 ? kStepsAlone : kStepsTogether));
+  const double share_of_batch = static_cast<double>(batch) / static_cast<double>(job.scale.batch());
+  const RoundPlan round = plan_round({.steps = nodes == 1 ? kStepsAlone : kStepsTogether,
+                                      .all_steps = own_steps,
+                                      .seconds_of_step = job.scale.seconds_of_steps(share_of_batch),
+                                      .weights = parameter_count(models::kUnet, 3, 2)},
+                                     job.workforce);
+  const double rounds = std::ceil(own_steps / round.steps);
   const double rate = kRateOfEncoder * job.share_of_rate;
   Json keys{{"name", name}, {"model", models::kUnet}};
   if (!job.from.empty()) keys["from"] = job.from;
@@ -72,8 +79,10 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
   if (job.pastes)
     local.update({{"cutmix", 1}, {"augment", std::string(models::kUnetAugment) + ",stain"}});
   return job_text(
-      keys, local,
-      {{"count", batch * std::llround(own_steps / rounds)}, {"seed", job.seed & INT64_MAX}}, rule);
+             keys, local,
+             {{"count", batch * std::llround(own_steps / rounds)}, {"seed", job.seed & INT64_MAX}},
+             rule) +
+         round.text;
 }
 
 }  // namespace frag::trainer

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <string>
 
+#include "trainer/auto/plan/link_plan.h"
+
 namespace frag::trainer {
 
 // Of the images that train.
@@ -41,7 +43,7 @@ struct MapJob {
   std::string from;  // empty: random weights
   double steps = 0;  // as one machine would take them, on the fragments of the results that count
   double share_of_rate = 1;
-  std::int64_t workers = 1;
+  Workforce workforce = {};
   std::uint64_t seed = 1;
   bool pastes = false;  // parts of fragments into each other, which makes borders
 };

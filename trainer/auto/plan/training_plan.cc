@@ -53,6 +53,13 @@ double seconds_of_fragment(const TrainingBudget& budget, std::int64_t input) {
          seconds_of_view(budget, input);
 }
 
+// The four layers of a block have 16 times its width as inputs and outputs, in the usual shape.
+std::int64_t tuned_weights(const TrainingBudget& budget) {
+  const ModelCard& card = budget.encoder;
+  if (!has_adapters(budget)) return parameter_count(card.model, card.channels, 2);
+  return 16 * kAdapterRank * card.transformer.width * card.transformer.depth;
+}
+
 std::string toml_lines(const Json& keys) {
   std::string text;
   for (const auto& [key, value] : keys.items()) text += key + " = " + value.dump() + "\n";
@@ -118,8 +125,8 @@ std::string job_text(const Json& keys, const Json& local, const Json& sample, co
 }
 
 std::string plan_training(const TrainingBudget& budget, double seconds, const std::string& name) {
-  const std::int64_t nodes = std::min(budget.workers, kMostNodes);
-  seconds *= static_cast<double>(nodes) / static_cast<double>(budget.workers);
+  const std::int64_t nodes = std::min(budget.workforce.workers, kMostNodes);
+  seconds *= static_cast<double>(nodes) / static_cast<double>(budget.workforce.workers);
   const auto fitting = [&](std::int64_t input) {
     return (seconds - training_seconds(budget, input, 0)) / seconds_of_fragment(budget, input);
   };
@@ -135,7 +142,13 @@ std::string plan_training(const TrainingBudget& budget, double seconds, const st
   const double of_all = std::clamp(fragments / kEnoughSteps, least, kLargestBatch);
   const std::int64_t batch =
       std::max(kSmallestBatchOfNode, static_cast<std::int64_t>(of_all) / nodes / 4 * 4);
-  const std::int64_t count = batch * (nodes == 1 ? kStepsOfRoundAlone : kStepsOfRound);
+  const RoundPlan round = plan_round(
+      {.steps = static_cast<double>(nodes == 1 ? kStepsOfRoundAlone : kStepsOfRound),
+       .all_steps = fragments / static_cast<double>(nodes * batch),
+       .seconds_of_step = static_cast<double>(batch) * seconds_of_fragment(budget, input),
+       .weights = tuned_weights(budget)},
+      budget.workforce);
+  const std::int64_t count = batch * std::llround(round.steps);
 
   Json job{{"name", name}};
   job.update(budget.weights);
@@ -148,7 +161,8 @@ std::string plan_training(const TrainingBudget& budget, double seconds, const st
                     {"balance", budget.natural_frequencies ? "none" : "class"},
                     {"repeats", true},
                     {"seed", budget.seed & INT64_MAX}};
-  return job_text(job, local_settings(budget, nodes, batch), sample, {{"name", "mean"}});
+  return job_text(job, local_settings(budget, nodes, batch), sample, {{"name", "mean"}}) +
+         round.text;
 }
 
 }  // namespace frag::trainer

@@ -5,6 +5,7 @@
 
 #include <string>
 
+#include "trainer/auto/plan/link_plan.h"
 #include "trainer/auto/training/tuned_fragments.h"
 #include "trainer/data/settings/model_card.h"
 
@@ -19,7 +20,7 @@ struct TrainingBudget {
   bool has_input = false;       // the user has stated that of the encoder
   bool natural_frequencies = false;
   bool may_mix = false;  // bfloat16, on processors that have it
-  std::int64_t workers = 1;
+  Workforce workforce = {};
   std::uint64_t seed = 1;
 };
 

@@ -34,10 +34,11 @@ bool JobRun::has_begun() const {
 }
 
 JobFile JobRun::planned(
-    const std::function<std::string(const std::string&, std::int64_t)>& plan) const {
+    const std::function<std::string(const std::string&, const Workforce&)>& plan) const {
   if (!has_begun()) {
     remove_tree(folder_ / kTrainingProgress);
-    write_file_atomic(file(), plan(name_, uses_grid() ? grid_->workers() : 1));
+    write_file_atomic(file(), plan(name_, uses_grid() ? Workforce{grid_->workers(), grid_->links()}
+                                                      : Workforce()));
   }
   return read_job_file(file(), data_.copy()->path());
 }

@@ -9,6 +9,7 @@
 #include <functional>
 #include <string>
 
+#include "trainer/auto/plan/link_plan.h"
 #include "trainer/grid/grid.h"
 #include "trainer/grid/grid_data.h"
 #include "trainer/grid/submit/job_file.h"
@@ -25,10 +26,10 @@ class JobRun {
   bool has_begun() const;
   std::filesystem::path file() const;
 
-  // Writes the text that `plan` gives for the job's name and the number of workers. A job that has
+  // Writes the text that `plan` gives for the job's name and its workers. A job that has
   // begun keeps its plan, however many there are now.
   JobFile planned(
-      const std::function<std::string(const std::string& name, std::int64_t workers)>& plan) const;
+      const std::function<std::string(const std::string& name, const Workforce&)>& plan) const;
   // Returns the last version of its weights. `phase` names the progress.
   std::string train(const JobFile& job, const std::string& phase) const;
 

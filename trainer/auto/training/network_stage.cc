@@ -196,8 +196,8 @@ void NetworkStage::tell_times(const rounds::JobSpec& job, std::int64_t input) co
 
 Network NetworkStage::train(double seconds, const std::string& key) {
   const JobRun run(data(), task_.folder, key, task_.grid);
-  const JobFile job = run.planned([&](const std::string& name, std::int64_t workers) {
-    budget_.workers = workers;
+  const JobFile job = run.planned([&](const std::string& name, const Workforce& workforce) {
+    budget_.workforce = workforce;
     if (uses_grid() && task_.grid->has_pip_workers()) budget_.may_mix = false;
     return plan_training(budget_, seconds, name);
   });

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/plan/link_plan.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "libfrag/base/text.h"
+#include "libfrag/weights/few_bits.h"
+#include "trainer/auto/plan/rules.h"
+
+namespace frag::trainer {
+namespace {
+
+// A poll, the step and the result each take a round trip besides their bytes.
+double seconds_to_exchange(const std::vector<rounds::Link>& links, std::int64_t weights, int bits) {
+  constexpr double kRoundTrips = 3;
+  const auto bytes =
+      static_cast<double>(rounds::bytes_in_bits(static_cast<std::uint64_t>(weights), bits));
+  std::vector<double> seconds;
+  seconds.reserve(links.size());
+  for (const rounds::Link& link : links)
+    seconds.push_back(kRoundTrips * link.round_trip + bytes / link.down + bytes / link.up);
+  if (seconds.empty()) return 0;
+  std::ranges::sort(seconds);
+  // Faster workers get the tasks first.
+  const double nodes = std::min<double>(kMostNodes, static_cast<double>(seconds.size()));
+  return seconds[static_cast<std::size_t>(std::ceil(kQuorum * nodes)) - 1];
+}
+
+}  // namespace
+
+RoundPlan plan_round(const UsualRound& usual, const Workforce& workforce) {
+  if (!workforce.links) return {usual.steps};
+  // A worker counts as one core.
+  const double allowed_in_step = kShareOfTransfers * 2 * usual.seconds_of_step;
+  const auto seconds_with = [&](int bits) {
+    return seconds_to_exchange(*workforce.links, usual.weights, bits);
+  };
+  // Longer rounds cost more accuracy than the second bit gives.
+  const int bits = seconds_with(2) <= allowed_in_step * usual.steps ? 2 : 1;
+  const double longest = std::max(usual.steps, std::floor(usual.all_steps / kLeastRounds));
+  const double steps =
+      std::clamp(std::ceil(seconds_with(bits) / allowed_in_step), usual.steps, longest);
+  std::string text = "\n[compression]\nwire = \"bits\"\nbits = " + std::to_string(bits) + "\n";
+  if (bits == 1) {
+    text += "# On the workers' links, the transfers of a round take about " +
+            format_fixed(seconds_with(bits), 1) + " s.\n";
+  }
+  if (steps > usual.steps) {
+    text += "# So a round has about " + format_fixed(steps, 0) + " steps instead of " +
+            format_fixed(usual.steps, 0) + ".\n";
+  }
+  return {steps, text};
+}
+
+}  // namespace frag::trainer

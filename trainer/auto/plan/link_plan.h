@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// How the jobs of `fragtrain auto` fit the links of a grid. Pure: no clock is read.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "libfrag/rounds/link_messages.h"
+
+namespace frag::trainer {
+
+// Those that train a job.
+struct Workforce {
+  std::int64_t workers = 1;
+  // Of those that have measured theirs. nullopt: the job does not travel, or its aggregator is
+  // older than 0.7.0.
+  std::optional<std::vector<rounds::Link>> links = {};
+};
+
+// What a node does in a round if links cost nothing.
+struct UsualRound {
+  double steps = 0;
+  double all_steps = 0;        // of a node, in all rounds
+  double seconds_of_step = 0;  // on two cores
+  std::int64_t weights = 0;    // that change, roughly
+};
+
+struct RoundPlan {
+  double steps = 0;
+  // The end of the job file: [compression], with the reason for a longer round as a comment.
+  std::string text = {};
+};
+
+// Lengthens the round until its transfers take a small share of it, for the slowest link that a
+// quorum needs.
+RoundPlan plan_round(const UsualRound& usual, const Workforce& workforce);
+
+}  // namespace frag::trainer
