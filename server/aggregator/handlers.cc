@@ -151,7 +151,8 @@ void Service::add_routes() {
   router_.add("PUT", "/v1/tasks/{task}/result", to(&Service::put_result));
   router_.add("GET", "/v1/tasks/{task}/result", to(&Service::result_offset));
   router_.add("GET", "/v1/weights/{version}", to(&Service::get_weights));
-  for (const char* method : {"GET", "PUT"}) router_.add(method, "/v1/probe", to(&Service::probe));
+  router_.add("GET", "/v1/probe", to(&Service::probe));
+  router_.add("PUT", "/v1/probe", to(&Service::probe));
 }
 
 std::int64_t Service::require_worker(const Request& request, Roles roles) {

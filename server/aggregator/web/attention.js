@@ -64,6 +64,7 @@ export function show_attention(status, later) {
   const texts = [
     ...(is_running ? [about_workers(status), about_open_round(status, recent, later)] : []),
     ...(is_running ? about_failures(status) : []),
+    is_running && status.links && `Links are the limit: ${status.links}.`,
     ...about_results(status), about_accuracy(status),
   ].filter((text) => text);
   const is_calm = !texts.length && !status.trouble && !status.stopped;

@@ -2,7 +2,9 @@
 //
 // Shows the grid as a whole: its workers, its queue, the use of quotas, and how to join.
 import { $, make, number, token } from "./asking.js";
-import { bytes_text, fill_table, heard_text, state_of } from "./job.js";
+import {
+  SPENT_TITLES, bytes_text, fill_table, heard_text, spent_cells, state_of, with_phase,
+} from "./job.js";
 
 const SHOWN_WORKERS = 500;
 const ORDER = ["failing", "working", "waiting", "resting", "gone"];
@@ -12,14 +14,15 @@ function show_workers(all) {
   const caption = ORDER.filter(count).map((state) => `${number(count(state))} ${state}`).join(", ");
   const workers = [...all].sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state));
   const rows = workers.slice(0, SHOWN_WORKERS).map((one) => [
-    one.name, make("td", { class: one.state }, one.state), one.reason, one.system, one.device,
-    one.speed > 0 ? one.speed.toFixed(1) : "",
-    make("td", { class: "heard" }, heard_text(one.heard)),
+    one.name, make("td", { class: one.state }, with_phase(one.state, one)), one.reason,
+    one.system, one.device, one.speed > 0 ? one.speed.toFixed(1) : "",
+    make("td", { class: "heard" }, heard_text(one.heard)), ...spent_cells(one),
   ]);
   const more = all.length > SHOWN_WORKERS ? `; the first ${SHOWN_WORKERS} are shown` : "";
   fill_table($("desktops"), caption ? caption + more : "No worker has been here in the last day.",
-    ["Worker", "State", "Reason", "System and version", "Device", "Fragments/s", "Last contact"],
-    [false, false, false, false, false, true, false], rows);
+    ["Worker", "State", "Reason", "System and version", "Device", "Fragments/s", "Last contact",
+      ...SPENT_TITLES],
+    [false, false, false, false, false, true, false, true, true, true], rows);
 }
 
 function show_queue(queue) {

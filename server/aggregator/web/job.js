@@ -131,6 +131,14 @@ function show_rounds(status) {
 }
 
 // In whole minutes, because the status is only sent again when its minutes change.
+// The last three columns of a table of workers: where the time of the newest task went.
+export const SPENT_TITLES = ["Download", "Computing", "Upload"];
+export const spent_cells = ({ spent }) => (spent ? [
+  `${seconds_text(spent.download_s)}, ${bytes_text(spent.download_bytes)}`,
+  seconds_text(spent.compute_s),
+  `${seconds_text(spent.upload_s)}, ${bytes_text(spent.upload_bytes)}`,
+] : ["", "", ""]);
+export const with_phase = (state, { phase }) => (phase ? `${state} (${phase})` : state);
 export const heard_text = (seconds) => (seconds < 60 ? "< 1 min ago"
   : `${seconds_text(60 * Math.floor(seconds / 60)).replace(" 0 s", "")} ago`);
 
@@ -145,15 +153,15 @@ function show_workers(all) {
   // Lost workers come first, because only the top of a long table is visible.
   const workers = [...all].sort((a, b) => (b.state === "gone") - (a.state === "gone"));
   const rows = workers.map((worker) => [
-    worker.name, make("td", { class: worker.state }, state_of(worker)),
+    worker.name, make("td", { class: worker.state }, with_phase(state_of(worker), worker)),
     number(worker.taken), number(worker.late),
     worker.speed > 0 ? worker.speed.toFixed(1) : "",
-    make("td", { class: "heard" }, heard_text(worker.heard)),
+    make("td", { class: "heard" }, heard_text(worker.heard)), ...spent_cells(worker),
   ]);
   const caption = workers.length ? states_text(workers) : "No workers yet.";
   fill_table($("workers"), caption,
-    ["Worker", "State", "Taken", "Late", "Fragments/s", "Last contact"],
-    [false, false, true, true, true, false], rows);
+    ["Worker", "State", "Taken", "Late", "Fragments/s", "Last contact", ...SPENT_TITLES],
+    [false, false, true, true, true, false, true, true, true], rows);
 }
 
 // The time of day, and the date unless it is today.

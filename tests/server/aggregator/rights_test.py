@@ -14,6 +14,7 @@ from invited_grid import COMPUTE, DATASET, WEIGHTS, InvitedGrid
 
 SOURCE = Path(os.environ["FRAG_SOURCE_DIR"])
 TOKEN_OF_COLUMN = {"owner": "anna", "other owner": "ben"}
+OF_SESSIONS = "/v1/tasks", "/v1/evaluations", "/v1/probe"
 BODIES = {
     "/v1/jobs": job(1, 1, 1.0),
     "/v1/jobs/J/bar": {"worker": "nobody", "reason": "a test"},
@@ -88,7 +89,7 @@ def check_role(grid, table, who, number, phase):
             continue
         known = names | {"V": 10**6} if "evaluations" in route else names
         path = re.sub(r"\b[A-Z]+\b", lambda word, known=known: str(known[word[0]]), route)
-        sender = session if route.startswith(("/v1/tasks", "/v1/evaluations")) else who
+        sender = session if route.startswith(OF_SESSIONS) else who
         body = BODIES.get(route, {} if method in ("POST", "PUT") else None)
         status, text = grid.ask(sender, method, path, body)
         is_read = method == "GET" and route.startswith(("/v1/data", "/v1/weights"))
