@@ -187,6 +187,8 @@ def main():
                 run_python(document, folder)
             if document == "README.md":
                 assert blocks(document, "sh") and "accuracy" in output, output
+                made = {"shards", "copy.frag", "weights.safetensors"}
+                assert made <= set(os.listdir(folder)), output
             if document == "docs/operators/walk-through.md":
                 assert len(blocks(document, "sh")) >= 6 and "accuracy" in output, output
             if document == "docs/operators/datasets.md":
