@@ -4,8 +4,10 @@
 import json
 from pathlib import Path
 
+from masks import UNET
 from observer import nested, write_toml
 from ports import free_port
+from served_laboratory import openssl
 from services import Service, until
 from sites import token_in
 from training import SMALL
@@ -32,6 +34,10 @@ SETTINGS = """
 """.split()
 CALLS = ["calls", "format=1", "wire=fp32", *(f"operator={name}" for name in OPERATORS)]
 CALLS += [f"local.{key}" for key in SETTINGS]
+CALLS_OF_0_6_0 = [*CALLS, "predict", "masks.cutmix", "local.shrink", "operator=doubled"]
+CALLS_OF_0_6_0 += ["operator=pixel_shuffle", "operator=upsample_bilinear2d"]
+ADAPTERS = {"from": "kit/encoder", "local.adapters": 2}
+SHRUNK_UNET = UNET | {"local.shrink": 2, "local.cutmix": 0.5}
 COMPUTE = {
     "continued": True,
     "compute.kind": "features",
@@ -46,6 +52,10 @@ def settings(seen):
         port = free_port()
         keys = {"address": f"127.0.0.1:{port}", key: port, "quota": "1GiB"}
         seen.config_keys("fragagg", {"state": key, "port": 0}, keys)
+    openssl("req -x509 -newkey ed25519 -nodes -subj /CN=root -keyout root.key -out root.pem")
+    for key in "mirror-port", "mirror_port":
+        needed = {"state": key, "port": 0, "address": "localhost", key: 0}
+        seen.config_keys("fragagg --behind-proxy", needed, {"authority": "root.pem"})
 
 
 def invite(seen):
@@ -131,22 +141,24 @@ def control(seen):
     seen.choices(line, {"--priority": "normal idle"})
 
 
-def without_fragtrain(seen, grid):
+def without_fragtrain(seen, grid, dataset, job, abilities):
     """As a pip worker, which gets the network as calls, and its batches from a mirror."""
     anna, desks = (token_in(f"grid/invitations/{name}.json") for name in ("anna", "desks"))
-    job = {"from": "kit/encoder", "sample.count": 8, "local.batch": 4, "local.adapters": 2}
-    with seen.server("fragd DATASET=kit/gels.frag --port 0") as mirror:
-        write_toml("adapters.toml", job | {"mirrors": [mirror.url]})
-        assert seen.run(f"fragtrain submit JOB=adapters.toml {ANNA}") is not None
-        seen.add("key job file: local.adapters")
+    with seen.server(f"fragd DATASET={dataset} --port 0") as mirror:
+        usual = {"mirrors": [mirror.url], "sample.count": 8, "local.batch": 4}
+        write_toml("calls.toml", usual | job)
+        assert seen.run(f"fragtrain submit JOB=calls.toml {ANNA}") is not None
+        for key in job:
+            seen.add(f"key job file: {key}")
         joined = grid.ask("POST /v1/workers", {"name": "pip"}, desks)
         worker = {"Authorization": f"Bearer {joined['token']}"}
-        lease = grid.send("POST", "/v1/tasks", ABLE | {"can": CALLS}, worker)[1]["lease"]
+        lease = grid.send("POST", "/v1/tasks", ABLE | {"can": abilities}, worker)[1]["lease"]
         calls = lease.pop("calls")
         for key, value in calls.items():
             # The keys of these two are an input size and the names of tensors.
             seen.json("calls", {key: {} if key in ("lists", "rates") else value})
-        seen.json("fragagg POST /v1/tasks with adapters", lease["local"], ".lease.local")
+        kind = "adapters" if "local.adapters" in job else "masks"
+        seen.json(f"fragagg POST /v1/tasks with {kind}", lease["local"], ".lease.local")
         asked = {"lease": lease, "input": calls["input"], "withdrawn": []}
         route = f"POST /v1/batches?dataset={lease['dataset']}&skip=0"
         first, batch, _ = mirror.ask(route, asked).split(b"\n", 2)
@@ -173,6 +185,8 @@ def commands(seen):
             f"auto IMAGES=kit/images/new {encoder} --independent --depths none -o far-model",
         ):
             seen.form("on a grid", f"fragtrain {command}")
+        line = f"fragtrain predict WEIGHTS=unet IMAGES=kit/images/new-steel --threads 1 {ANNA}"
+        seen.form("images on a grid", line)
 
 
 def stranded(grid):
@@ -189,7 +203,8 @@ def jobs(seen):
         invite(seen)
         by_requests(seen, grid)
         control(seen)
-        without_fragtrain(seen, grid)
+        without_fragtrain(seen, grid, "kit/gels.frag", ADAPTERS, CALLS)
+        without_fragtrain(seen, grid, "masks.frag", SHRUNK_UNET, CALLS_OF_0_6_0)
         commands(seen)
         stranded(grid)
 

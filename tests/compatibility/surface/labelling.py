@@ -164,6 +164,7 @@ def apply_models(page, token, files):
     page.ask("POST /v1/results/{number=1}/points", {"point": 11, "class": "pore"}, token)
     page.ask("GET /v1/results/{number=1}/count", None, token)
     page.ask(f"GET {files}/fractions.csv?result=1")
+    page.ask(f"GET {files}/count.html?result=1")
     upload = page.ask("POST /v1/uploads", {}, token)["upload"]
     weights = Path("kit/models/depths/weights.safetensors").read_bytes()
     page.ask(f"PUT /v1/uploads/{{number={upload}}}?name=depths.safetensors", weights, token)

@@ -8,12 +8,14 @@ from pathlib import Path
 from unittest import mock
 from urllib.parse import urlencode
 
+from mirrors import with_underscores
 from served_laboratory import digest_of
 from services import until
 
 from programs import real_starts
 
 LINE = "frag laboratory --state lab --address 127.0.0.1:8443 --behind-proxy --port 0"
+SAID = r"(http://127[\d.]+:\d+)"
 
 
 def bearer(link):
@@ -53,6 +55,7 @@ def wait_in_queue(seen, page, anna, project):
     page.ask("GET /v1/laboratory", None, anna)
     page.ask(f"GET {project}/v1/queue", None, anna)
     seen.run("frag laboratory tasks --state lab --json")
+    seen.run("frag laboratory stop PROJECT=steel --state lab")
     page.ask(f"POST {project}/v1/task/stop", {}, anna)
     path = project.replace("{id=", "").replace("}", "") + "/v1/task"
     until(lambda: page.send("GET", path, None, anna)[1]["task"]["state"] != "running", "its end")
@@ -85,20 +88,25 @@ def keep_files(page, anna, project):
 
 def operate(seen, page, anna, project):
     page.ask("GET /healthz")
+    page.ask("GET /metrics")
     seen.run("frag laboratory quota PROJECT=steel SIZE=2GiB --state lab")
     seen.run("frag laboratory hand-over PROJECT=steel NAME=anna --state lab")
     seen.run("frag laboratory backup FOLDER=lab-backup --state lab --json")
     for name in "P1.png", "P10.png":
         page.ask(f"PUT {project}/v1/images?name=fine/{name}", name.encode(), anna)
+    seen.run("frag laboratory withdraw PATIENT=P1 --state lab --dry-run --json", name="--dry-run")
     seen.run("frag laboratory withdraw PATIENT=P1 --state lab --json")
     seen.run("frag laboratory check --state lab-backup --json")
     seen.run("frag laboratory log --state lab --json")
+    seen.run("frag laboratory invite NAME=ben --state lab --returning")
+    page.ask("POST /v1/projects", {"name": "other"}, anna)
+    seen.run("frag laboratory delete PROJECT=other --state lab --force")
 
 
 def laboratory(seen):
     line = f"{LINE} --offer latest/images/new --encoder latest/encoder --quota 1GiB --device cpu"
     confined = mock.patch.dict(os.environ, real_starts(), clear=True)
-    with confined, seen.server(line, said=r"(http://127[\d.]+:\d+)") as page:
+    with confined, seen.server(line, said=SAID) as page:
         invite = "frag laboratory invite NAME={} --state lab"
         seen.run(invite.format("anna"))
         anna, ben = (bearer(seen.run(invite.format(one))) for one in ("anna --renew", "ben"))
@@ -117,6 +125,16 @@ def laboratory(seen):
         page.ask("GET /v1/laboratory", None, ben, status=401, name="revoked")
         operate(seen, page, anna, project)
         page.ask(f"DELETE {project}/", None, anna)
+
+
+def settings(seen):
+    needed = {"state": "configured-lab", "address": "127.0.0.1:8443", "port": 0}
+    keys = {"records": "records", "offer": ["latest/images/new"], "encoder": "latest/encoder"}
+    keys |= {"quota": "1GiB", "disk": "2GiB", "device": "cpu", "programs": ["latest/encoder"]}
+    long_keys = {"min-free": "1MiB", "task-minutes": 10, "task-memory": "2GiB"}
+    with mock.patch.dict(os.environ, real_starts(), clear=True):
+        for given in keys | long_keys, with_underscores(long_keys):
+            seen.config_keys("frag laboratory --behind-proxy", needed, given, said=SAID)
 
 
 def open_model(page, token, model):
@@ -146,14 +164,18 @@ def workbench(seen):
         for name, value in {"null": None, "a class": "coarse"}.items():
             review = {"image": "0.png", "class": value}
             page.ask(f"POST {reviews}", {"reviews": [review]}, token, name=name)
+        review = {"image": "1.png", "class": "other", "new": True}
+        page.ask(f"POST {reviews}", {"reviews": [review]}, token, name="a new class")
         page.ask(f"GET {reviews}", None, token)
         seen.file("frag workbench reviewed.csv", "latest/bench.workbench/reviewed.csv")
         asked = {"do": "export", "model": model, "bits": 8}
         number = finish(page, token, "export portable", asked | {"form": "portable"})
         page.ask(f"GET {files}/export.zip?export={number}")
+        package = {"form": "bioimageio", "author": "Anna", "licence": "MIT"}
+        finish(page, token, "export with an author", asked | package)
         page.ask("GET /v1/project", None, token)
         page.ask(f"DELETE /v1/results/{{number={again}}}", None, token)
         page.ask(f"DELETE /v1/models/{{number={asked['model']}}}", None, token)
 
 
-STEPS = [laboratory, workbench]
+STEPS = [laboratory, settings, workbench]

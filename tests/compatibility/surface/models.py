@@ -61,19 +61,10 @@ def use(seen):
     seen.file("fragtrain count -o", "counted.csv")
 
 
-def study(seen):
-    line = "fragtrain predict WEIGHTS=latest/models/coloured IMAGES=latest/images/new-steel"
-    for name in "a1", "a2", "b1":
-        seen.run(f"{line} --threads 1 --default-pixel-size 0.5 --result {name}")
-    design = "--specimen ^(..)/ --condition ^(.)./ --points 6"
-    seen.run(f"fragtrain study RESULTS=a1 RESULTS=a2 RESULTS=b1 -o studied {design} --json")
-    for table in "conditions", "differences", "measures", "regions", "points":
-        seen.file(f"fragtrain study {table}.csv", f"studied/{table}.csv")
-
-
 def exports(seen):
     line = "fragtrain export WEIGHTS=latest/models/{} --to {} -o {} --bits {}"
     sample = "--sample latest/images/new/fine/0.png --encoder-licence MIT --pixel-size 0.5"
+    sample += " --author Anna --author Ben --licence CC-BY-4.0"
     for form, model, file, bits in (
         ("portable", "tuned", "portable.onnx", 16),
         ("bioimageio", "shortcut", f"package.zip {sample}", 8),
@@ -122,4 +113,4 @@ def in_python(seen):
         attributes(seen, model)
 
 
-STEPS = [unpack, events, use, study, exports, serve, in_python]
+STEPS = [unpack, events, use, exports, serve, in_python]

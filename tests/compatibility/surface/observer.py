@@ -79,8 +79,8 @@ def execute(words):
 
 
 def command_of(words):
-    """The program and its subcommands: the leading words that are only letters."""
-    return re.match(r"[a-z]+( [a-z]+(?= |$))*", " ".join(words))[0]
+    """The program and its subcommands: the leading words of only letters and hyphens."""
+    return re.match(r"[a-z]+( [a-z][a-z-]*(?= |$))*", " ".join(words))[0]
 
 
 def unmarked(words):
@@ -89,7 +89,7 @@ def unmarked(words):
 
 def key_of(key):
     """Addresses and ids are keys that differ from run to run."""
-    return "URL" if "://" in key else re.sub(r"^[0-9a-f]{64}$", "ID", key)
+    return "URL" if "://" in key else re.sub(r"^([0-9a-f]{12}|[0-9a-f]{64})$", "ID", key)
 
 
 def call_of(words):
@@ -238,14 +238,14 @@ class Observer:
             self.add(call_of(words))
             yield Client(self, command_of(words), url)
 
-    def config_keys(self, program, needed, keys):
-        """As keys(), for a server's --config."""
+    def config_keys(self, program, needed, keys, **options):
+        """As keys(), for a server's --config. `options` are those of server()."""
 
         def accepts(given):
             write_toml("keys.toml", given)
             with (
                 contextlib.suppress(AssertionError),
-                self.server(f"{program} --config keys.toml"),
+                self.server(f"{program} --config keys.toml", **options),
             ):
                 return True
             return False

@@ -29,7 +29,9 @@ NEEDED = {
     "frag info": "a",
     "frag check": "a",
     "frag laboratory": "--state a --port 1",
+    "frag laboratory delete": "a --state b",
     "frag laboratory invite": "a --state b",
+    "frag laboratory withdraw": "a --state b",
     "frag mirror": "a b",
     "frag pack": "a -o b",
     "frag sample": "a",
@@ -37,7 +39,7 @@ NEEDED = {
     "frag update": "a b",
     "frag verify": "a",
     "frag withdraw": "a",
-    "fragagg": "--state a",
+    "fragagg": "--state a --address b",
     "fragagg invite": "a --state b",
     "fragagg token add": "a --state b",
     "fragboinc prepare": "--project a",
@@ -106,7 +108,7 @@ def listed(command):
             if name not in ("-h", "--help", "--version"):
                 yield f"{'flag' if is_flag else 'option'} {command} {name}"
     groups = re.findall(r"^(?:Subc|C)ommands.*:\n((?:.+\n)+)", text, re.MULTILINE)
-    for name in re.findall(r"^  (\w+)", "".join(groups), re.MULTILINE):
+    for name in re.findall(r"^  (\w[\w-]*)", "".join(groups), re.MULTILINE):
         if command != "frag" or name not in OF_TRAINER:
             yield from listed(f"{command} {name}")
 

@@ -30,6 +30,7 @@
 #include "frag/error.h"
 #include "frag/events.h"
 #include "frag/fetch.h"
+#include "frag/notice.h"
 #include "frag/plan.h"
 #include "frag/render.h"
 #include "frag/sample.h"
@@ -274,6 +275,62 @@ void added_in_0_5_0() {
   const Listener listener(std::function<void(const Event&)>([](const Event&) {}));
 }
 
+void masks_of_0_6_0() {
+  static_assert(static_cast<int>(Balance::by_masks) == 3);
+  static_assert(std::is_same_v<decltype(kUnlabelled), const std::uint8_t> && kUnlabelled == 255);
+  using S = BatchShape;
+  has_members<S, int64_t, int64_t, bool>("BatchShape", &S::edge, &S::channels, &S::masks);
+  expect(!S{}.masks, "by default, a batch has no masks");
+  using B = Batch;
+  using Bytes = std::unique_ptr<std::uint8_t[]>;
+  has_members<B, int64_t, int64_t, int64_t, int64_t, int, Bytes, vector<uint32_t>, Bytes>(
+      "Batch", &B::size, &B::height, &B::width, &B::channels, &B::bits, &B::pixels, &B::classes,
+      &B::masks);
+  has_method<Dataset, const Texts&() const>(&Dataset::mask_classes);
+  has_method<Dataset, Pixels(FragmentId) const>(&Dataset::render_mask);
+}
+
+void notices_of_0_6_0() {
+  using S = Remedy::Setting;
+  using Figures = std::map<string, double>;
+  has_members<S, string, string>("Remedy::Setting", &S::option, &S::value);
+  has_members<Remedy, string, vector<S>>("Remedy", &Remedy::words, &Remedy::settings);
+  static_assert(std::is_convertible_v<string, Notice> &&
+                std::is_convertible_v<const char*, Notice>);
+  static_assert(std::is_constructible_v<Notice, string, string> &&
+                std::is_constructible_v<Notice, string, string, Remedy>);
+  static_assert(std::is_same_v<decltype(Notice::kind), string> &&
+                std::is_same_v<decltype(Notice::statement), string> &&
+                std::is_same_v<decltype(Notice::remedy), Remedy> &&
+                std::is_same_v<decltype(Notice::figures), Figures>);
+  has_method<Notice, string() const>(&Notice::text);
+  has_method<Notice, Notice(const string&) const>(&Notice::after);
+  has_method<Notices, string(const Notice&)>(&Notices::add);
+  has_method<Notices, void(const Notices&)>(&Notices::add_all);
+  has_method<Notices, Notice(const string&) const>(&Notices::of);
+  has_method<Notices, const std::map<string, Notice>&() const>(&Notices::by_text);
+  has_method<Error, Notice() const>(&Error::notice);
+
+  const Remedy remedy{"give {}", {{"tile", "8"}}};
+  const Notice notice("too_small", "it is small", remedy, Figures{{"fitting_tile", 8}});
+  expect(notice.remedy == remedy && remedy.settings.at(0) == S{"tile", "8"}, "a remedy");
+  Notices notices;
+  expect(notices.of(notices.add(notice)) == notice, "a text leads back to its notice");
+  expect(Error(Errc::usage, notice).notice() == notice, "an error keeps its notice");
+  expect(Error(Errc::usage, string("text")).notice().kind.empty() && Notice().kind.empty(),
+         "a plain text has no kind");
+
+  using R = CutResult;
+  has_members<R, string, string, uint64_t, uint64_t, uint64_t, uint64_t, vector<SkippedImage>,
+              Texts, uint64_t, uint64_t, uint64_t, bool, Notices>(
+      "CutResult", &R::id, &R::parent, &R::resumed, &R::known, &R::added, &R::bytes, &R::skipped,
+      &R::notes, &R::sources, &R::fragments, &R::left_out, &R::anonymous, &R::notices);
+  using E = Event;
+  has_members<E, E::Kind, string, string, string, string, bool, E::Progress, Errc, Notice>(
+      "Event", &E::kind, &E::text, &E::subject, &E::chosen, &E::reason, &E::is_detail, &E::progress,
+      &E::code, &E::notice);
+}
+
 void write_images(const Path& folder) {
   std::mt19937 random(1);
   for (int number = 0; number < 8; ++number) {
@@ -374,6 +431,8 @@ int main() {
     added_in_0_3_0();
     added_in_0_4_0();
     added_in_0_5_0();
+    masks_of_0_6_0();
+    notices_of_0_6_0();
     const Path images = Path(folder) / "images", dataset = Path(folder) / "gels.frag";
     write_images(images);
     make_dataset(images, dataset);

@@ -169,6 +169,37 @@ void defaults() {
          "the defaults of TrainOptions");
 }
 
+void added_in_0_6_0() {
+  using O = PredictOptions;
+  has_members<O, double, string, int, string, string, string, bool, Path, bool, bool, bool, bool,
+              size_t, bool, Path, Path, Path, Path, Path, Path, string, string, size_t, uint64_t,
+              std::function<void(const string&)>, Texts, RecipeKeys, string, optional<int64_t>,
+              bool, string, double, Path>(
+      "PredictOptions", &O::pixel_size, &O::angles, &O::views, &O::channel_files, &O::group,
+      &O::split, &O::as_cut, &O::invitation, &O::shares, &O::map, &O::probability_map, &O::features,
+      &O::thumbnails, &O::json, &O::table, &O::fragments_table, &O::groups_table, &O::points_table,
+      &O::map_folder, &O::outline_folder, &O::map_form, &O::outline_form, &O::points, &O::seed,
+      &O::on_line, &O::leave_out, &O::reading, &O::region, &O::tile, &O::compute_all, &O::part,
+      &O::default_pixel_size, &O::result_folder);
+  using X = ExportOptions;
+  has_members<X, string, bool, bool, Path, int, double, string, Texts, string>(
+      "ExportOptions", &X::form, &X::forget_sources, &X::tile_map, &X::sample, &X::bits,
+      &X::pixel_size, &X::encoder_licence, &X::authors, &X::licence);
+  using T = TrainOptions;
+  has_members<T, Texts, Path, Path, RecipeKeys, Path, Path, bool, string, string, optional<double>,
+              bool, double, bool, Path, bool, bool, string, optional<string>, optional<int64_t>,
+              string, string, string, Path, string, string, Path, bool>(
+      "TrainOptions", &T::places, &T::output, &T::recipe, &T::keys, &T::groups, &T::history,
+      &T::independent, &T::only_split, &T::per, &T::minutes, &T::natural_frequencies,
+      &T::target_accuracy, &T::force, &T::invitation, &T::from_scratch, &T::frozen, &T::from,
+      &T::model, &T::input, &T::pooling, &T::depths, &T::precision, &T::features, &T::command,
+      &T::title, &T::colours, &T::warm_start);
+  has_function<string(const TrainOptions&)>(plan_of_training);
+  const PredictOptions asked;
+  expect(!asked.tile && !asked.compute_all && asked.default_pixel_size == 0 && !T{}.warm_start,
+         "the defaults of the members of 0.6.0");
+}
+
 void open_nothing() {
   optional<Errc> code;
   try {
@@ -190,6 +221,7 @@ int main() {
     members_of_trainings();
     functions_and_methods();
     defaults();
+    added_in_0_6_0();
     open_nothing();
   } catch (const std::exception& error) {
     std::cerr << error.what() << "\n";

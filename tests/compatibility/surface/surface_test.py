@@ -22,12 +22,14 @@ import datasets
 import grids
 import labelling
 import laboratory
+import masks
 import mirrors
 import models
 import options
 import python_names
 import rounds
 import sites
+import studies
 import training
 import versions
 from observer import Observer, execute
@@ -37,7 +39,7 @@ HERE = Path(__file__).resolve().parent
 STEPS = [options.observe_programs]
 STEPS += datasets.STEPS + mirrors.STEPS + training.STEPS + rounds.STEPS + python_names.STEPS
 STEPS += classifiers.STEPS + sites.STEPS + versions.STEPS + labelling.STEPS + models.STEPS
-STEPS += laboratory.STEPS + grids.STEPS
+STEPS += masks.STEPS + studies.STEPS + laboratory.STEPS + grids.STEPS
 MOST_ARGUMENTS = 20
 # Items that depend on timing or on the mistakes of a model, and that a release does not record.
 UNSTEADY = re.compile(
