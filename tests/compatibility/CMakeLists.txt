@@ -29,4 +29,10 @@ if(FRAG_TRAINER)
   frag_script_test("the tuning of 0.5.0 finishes, also with its pip worker"
     SCRIPT release_0_5_0_test.py ARGS tuning pip-worker)
   frag_script_test("the laboratory of 0.5.0 goes on" SCRIPT release_0_5_0_test.py ARGS laboratory)
+  frag_script_test("what 0.6.0 stored gives its answers, and its stopped work ends" PRELOADED
+    SCRIPT release_0_6_0_test.py ARGS masks network prediction simulation study)
+  frag_script_test("the laboratory of 0.6.0 goes on, also from its backup"
+    SCRIPT release_0_6_0_test.py ARGS laboratory backup)
+  frag_script_test("the pip worker of 0.6.0 trains and predicts"
+    SCRIPT release_0_6_0_test.py ARGS pip-worker)
 endif()

@@ -135,6 +135,13 @@ def do_next_task(url, name, token):
     return lease
 
 
+def save_wheel():
+    """That of the StandingGrid which is open."""
+    url, desks = plain_address(), read("desks.json")["token"]
+    wheel = json.loads(call(f"{url}/v1/grid", token=desks))["wheel"].partition("#")[0]
+    Path(Path(wheel).name).write_bytes(call(url + wheel))
+
+
 def make_grid():
     """The features are in the cache since make_tuned(), so the tuning is the only job."""
     Path("mirrors.txt").write_text(f"https://mirror.invalid {'0123456789abcdef' * 2}\n")
@@ -160,8 +167,7 @@ def make_grid():
         assert any(name.endswith("adapter_up") for name in opened(weights)[1])
         Path("models/adapters").mkdir()
         Path("models/adapters/weights.safetensors").write_bytes(weights)
-        wheel = json.loads(call(f"{url}/v1/grid", token=desks))["wheel"].partition("#")[0]
-        Path(Path(wheel).name).write_bytes(call(url + wheel))
+        save_wheel()
     for folder in "grid/tls", "grid/mirror", "on-grid", "images/tints", "blind":
         shutil.rmtree(folder)
     for name in "task.json start result mirrors.txt aggregator.log auto.log".split():
@@ -203,6 +209,16 @@ def fill_project(anna, ben):
     ben.ask("/v1/results/1/reviews", {"reviews": [{"image": "fine.png", "class": "fine"}]})
 
 
+def store_laboratory(people, projects):
+    """Notes the links and the ids, and removes what the next start makes again."""
+    links = {name: person.token for name, person in people.items()}
+    Path("laboratory.json").write_text(json.dumps({"links": links} | projects))
+    shutil.rmtree("lab/tls-given")
+    starts = Path("lab").glob("projects/*/start.json")  # they name the folders of the programs
+    for name in "key.pem", "certificate.pem", "laboratory.log", *starts:
+        Path(name).unlink()
+
+
 def make_laboratory():
     """The server ends while Ben's training runs, and Anna's classification waits for it."""
     with Laboratory() as lab:
@@ -220,13 +236,7 @@ def make_laboratory():
         assert shared.ask("/v1/task")["task"]["waiting"]
     tasks = [read(one.folder() / "work/task.json")["state"] for one in (shared, own)]
     assert tasks == ["running", "running"], tasks
-    links = {name: person.token for name, person in people.items()}
-    projects = {"shared": shared.project, "own": own.project}
-    Path("laboratory.json").write_text(json.dumps({"links": links} | projects))
-    shutil.rmtree("lab/tls-given")
-    starts = Path("lab").glob("projects/*/start.json")  # they name the folders of the programs
-    for name in "key.pem", "certificate.pem", "laboratory.log", *starts:
-        Path(name).unlink()
+    store_laboratory(people, {"shared": shared.project, "own": own.project})
 
 
 STEPS = [make_images, make_encoders, make_tuned, make_shortcut, make_pixels]

@@ -247,17 +247,17 @@ def tuning():
     return before | answers
 
 
-def train_new_jobs(worker):
+def train_new_jobs(worker, dataset, jobs, head="head.weight"):
     """Today's fragtrain describes the networks, and is the measure of the result."""
-    with fragd("gels.frag") as (_, mirror):
-        for keys in NEW_JOBS:
+    with fragd(dataset) as (_, mirror):
+        for keys in jobs:
             Path("job.toml").write_text(f'mirrors = ["{mirror}"]\n{EVERY_NEW_JOB}{keys}')
             run("fragtrain submit job.toml --invitation anna.json")
             ended = finish_jobs(worker)
-        run("fragtrain simulate job.toml --data gels.frag --threads 1 --weights own.safetensors")
+        run(f"fragtrain simulate job.toml --data {dataset} --threads 1 --weights own.safetensors")
     versions = [version_of(ended["weights"] - back) for back in (0, 1)]
     versions.append(Path("own.safetensors").read_bytes())
-    last, before, own = (opened(one)[1]["head.weight"] for one in versions)
+    last, before, own = (opened(one)[1][head] for one in versions)
     differs, lost = abs(last - own), abs(before - own)
     assert differs.max() <= TRAINED < lost.max() / 10, (differs.max(), lost.max())
 
@@ -267,17 +267,21 @@ def compute_features():
     fragtrain("embed", "gels.frag", *ENCODER, "--invitation", "anna.json")
 
 
-def old_worker():
-    """The wheel of 0.5.0 finishes the stored tuning, and does jobs that today's programs submit."""
+def worker_of(wheel):
     line = f"{sys.executable} -m fragworker --invitation desks.json --name b --threads 1"
     line += " --device cpu --priority normal --on-battery"
+    return Service("pip", line, PYTHONPATH=os.path.abspath(wheel))
+
+
+def old_worker():
+    """The wheel of 0.5.0 finishes the stored tuning, and does jobs that today's programs submit."""
     tiles = "--tile", 16, "--angles", 0, "--overlap", 0, "--split", "train"
     frag("cut", "images/new", "gels.frag", *tiles)
     with StandingGrid() as grid:
         reopen(grid)
-        with Service("pip", line, PYTHONPATH=os.path.abspath(WHEEL)) as worker:
+        with worker_of(WHEEL) as worker:
             answers = finish_tuning(worker)
-            train_new_jobs(worker)
+            train_new_jobs(worker, "gels.frag", NEW_JOBS)
             compute_features()
             worker.says("features,").says("taken")
     return answers
@@ -305,6 +309,11 @@ def classes_of(person, result):
     return [only("image class", row) for row in csv.DictReader(text.decode().splitlines())]
 
 
+def people_of(lab):
+    links = read("laboratory.json")["links"].values()
+    return [Person(f"https://127.0.0.1:{lab.port}/#{link}") for link in links]
+
+
 def laboratory():
     """Ben's training was running, and Anna's classification was waiting for it."""
     rename_records()
@@ -312,9 +321,7 @@ def laboratory():
     renew_partial_file(Path("lab/projects", stored["shared"], "files").absolute())
     with Laboratory() as lab:
         lab.open(OF_LABORATORY)
-        anna, ben, gone = (
-            Person(f"https://127.0.0.1:{lab.port}/#{link}") for link in stored["links"].values()
-        )
+        anna, ben, gone = people_of(lab)
         shared, own = anna.within(stored["shared"]), ben.within(stored["own"])
         tasks = [only("kind number resumed by", one.wait_for_task()) for one in (own, shared)]
         assert gone.request("GET", "/v1/laboratory")[0] == 401

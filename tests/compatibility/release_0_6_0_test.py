@@ -1,0 +1,230 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What 0.6.0 stored gives the answers that 0.6.0 gave, its work goes on, and its pip worker works.
+
+release_0_6_0_test.py [PART...]   default: all of PARTS
+
+Each part returns its answers; make_0_6_0.py recorded them with the same functions.
+"""
+
+import hashlib
+import json
+import os
+import shutil
+from pathlib import Path
+from typing import Any
+
+import numpy as np
+from release_0_3_0_test import TRAINED
+from release_0_4_0_test import (
+    COUNTED,
+    TIES,
+    changed_pixels,
+    frag,
+    notes_of,
+    opened,
+    read,
+    with_mistake,
+)
+from release_0_5_0_test import (
+    areas,
+    finish_jobs,
+    introduction,
+    people_of,
+    rename_records,
+    train_new_jobs,
+    version_of,
+    worker_of,
+)
+from served_laboratory import Laboratory
+from services import Service
+from standing_grid import StandingGrid, run
+from stored_release import Release, distance, only, predicted, table
+
+from programs import fragd
+
+Answers = dict[str, Any]
+
+WHEEL = "libfrag_worker-0.6.0-py3-none-any.whl"
+PREDICT = "fragtrain predict models/network images/heats -o stopped/areas.csv --threads 1"
+SIMULATE = "fragtrain simulate simulated.toml --data masks.frag --threads 1 --keep progress"
+SIMULATE += " --weights simulated.safetensors"
+STUDY = "-o study --reference cast"
+OF_LABORATORY = "--records records"
+PATIENT = "P8"
+WITHDRAWN = f"{PATIENT}.png"
+# The worker's result for the first job must be that of today's fragtrain.
+EXACT_JOB = """model = "unet"
+input = 32
+sample.balance = "masks"
+local.shrink = 2
+local.optimizer = "sgd"
+local.learning_rate = 0.002
+local.precision = "full"
+"""
+# The worker sends and gets whole weights in this job, whatever it asks of newer workers.
+NEWEST_JOB = """rounds = 3
+keep = 3
+input = 16
+sample.count = 16
+local.batch = 8
+"""
+
+
+def masks() -> Answers:
+    """The dataset gives the same bytes by itself and through a mirror."""
+    frag("verify", "masks.frag", "--pixels")
+    drawn = "--split train --count 12 --masks --balance masks --format raw"
+    run(f"frag sample masks.frag {drawn} -o drawn.tar")
+    with fragd("masks.frag") as (_, mirror):
+        run(f"frag fetch {mirror} {drawn} -o fetched.tar")
+    content = Path("drawn.tar").read_bytes()
+    assert content == Path("fetched.tar").read_bytes()
+    return {"info": frag("info", "masks.frag"), "tar": hashlib.sha256(content).hexdigest()}
+
+
+def network() -> Answers:
+    images, changed = changed_pixels("models/network", "network")
+    assert changed <= TIES, changed
+    planted = changed_pixels(with_mistake("models/network", "conv1.weight", 2), "network")[1]
+    assert planted > 10 * TIES, f"the limit would hardly show a wrong layer: {planted}"
+    return introduction("models/network") | {"images": areas(images)}
+
+
+def kept_of_prediction() -> set[Path]:
+    return set(Path("stopped/areas.partial").glob("*.kept"))
+
+
+def prediction() -> Answers:
+    """Another release computes the kept parts again, but a withdrawal must still find them."""
+    os.environ["XDG_STATE_HOME"] = os.path.abspath("record")
+    before = kept_of_prediction()
+    run("frag cut images/heats heats.frag --tile 32 --angles 0 --split train")
+    run("frag withdraw heats.frag --image aged/P4/0.png")
+    assert set() < kept_of_prediction() < before, "the withdrawal must delete only its own"
+    said = notes_of(*PREDICT.split())
+    assert "going on with" in said or "computed anew" in said, said
+    assert os.listdir("stopped") == ["areas.csv"]
+    return {"rows": [only("image share_pearlite", row) for row in table("stopped/areas.csv")]}
+
+
+def simulation() -> Answers:
+    """It was killed after the first of four rounds."""
+    said = notes_of(*SIMULATE.split())
+    assert "resuming after 1 round" in said, said
+    head = opened(Path("simulated.safetensors").read_bytes())[1]["head.weight"]
+    job = Path("simulated.toml")
+    job.write_text(job.read_text().replace("rounds = 4", "rounds = 3"))
+    run(SIMULATE)
+    lost = abs(opened(Path("simulated.safetensors").read_bytes())[1]["head.weight"] - head).max()
+    assert lost > 10 * TRAINED, f"the limit would hardly show a lost round: {lost}"
+    return {"head": head.tolist()}
+
+
+def studied(results: str) -> Answers:
+    said: Answers = json.loads(run(f"fragtrain study {results} {STUDY} --json"))
+    return said
+
+
+def study() -> Answers:
+    """The named points count again, also when a result of today joins the stored one."""
+    stored, again = read("study/study.json"), studied("result")
+    figures = "conditions", "differences", "specimens"
+    for key in figures:
+        distance(again[key], stored[key], COUNTED, key)
+    shutil.copytree("images/new-steel", "later/cast/P7")
+    run("fragtrain predict models/network later --threads 1 --pixel-size 0.5 --result today")
+    points = table("study/points.csv")
+    joined = studied("result today")
+    assert table("study/points.csv")[: len(points)] == points
+    return {key: again[key] for key in figures} | {
+        "count": only("corrects drawn named", again["count"]),
+        "verdicts": [only("column verdict", one) for one in again["measures"]],
+        "joined": [only("condition specimen images", one) for one in joined["specimens"]],
+    }
+
+
+def laboratory() -> Answers:
+    """Its study has named points that no run has used yet."""
+    rename_records()
+    with Laboratory() as lab:
+        logged = json.loads(lab.command("log", "--json"))
+        lab.open(OF_LABORATORY)
+        anna, gone = people_of(lab)
+        assert gone.request("GET", "/v1/laboratory")[0] == 401
+        steel = anna.within(read("laboratory.json")["steel"])
+        (stored,) = steel.ask("/v1/project")["studies"]
+        steel.ask("/v1/task", only("do results reference points", stored) | {"study": 1})
+        steel.wait_for_task()
+        projects = json.loads(lab.command("list", "--json"))["projects"]
+        figures = read(steel.folder() / "work/studies/1/study/study.json")
+        assert json.loads(lab.command("log", "--json"))[: len(logged)] == logged
+        return {
+            "log": [only("time by action id", one) for one in logged],
+            "projects": {one["name"]: one["quota"] for one in projects},
+            "points": steel.ask("/v1/studies/1/points"),
+            "conditions": figures["conditions"],
+        }
+
+
+def renew_digests() -> None:
+    """Of those files of the backup that name the folder in which it is unpacked."""
+    listed = read("backup/backup.json")
+    for name, entry in listed["files"].items():
+        if os.getcwd().encode() in (content := Path("backup", name).read_bytes()):
+            listed["files"][name] = f"{hashlib.sha256(content).hexdigest()} {entry.split()[1]}"
+    Path("backup/backup.json").write_text(json.dumps(listed))
+
+
+def backup() -> Answers:
+    """Since the backup, the operator has withdrawn a patient and revoked a link."""
+    renew_digests()
+    with Laboratory() as lab:
+        lab.restore("backup")
+        checked = json.loads(lab.command("check", "--json"))
+        project = read("laboratory.json")["clinic"]
+        content = Path("lab/projects", project, "files/images", WITHDRAWN).read_bytes()
+        lab.open(OF_LABORATORY)
+        anna, gone = people_of(lab)
+        assert gone.request("GET", "/v1/laboratory")[0] == 401
+        clinic = anna.within(project)
+        files = clinic.ask("/v1/files")["files"]
+        assert WITHDRAWN not in files and clinic.put("again.png", content)[0] == 410
+    return only("digests problems projects", checked) | {"files": files}
+
+
+def train_newest_job(worker: Service) -> None:
+    with fragd("masks.frag") as (_, mirror):
+        Path("job.toml").write_text(f'mirrors = ["{mirror}"]\n{NEWEST_JOB}')
+        run("fragtrain submit job.toml --invitation anna.json")
+        ended = finish_jobs(worker)
+    last, before = (opened(version_of(ended["weights"] - back))[1] for back in (0, 1))
+    assert ended["closed"] == 3 and not np.array_equal(last["head.weight"], before["head.weight"])
+
+
+def old_worker() -> Answers:
+    """The wheel of 0.6.0 is the only worker of today's aggregator."""
+    with StandingGrid() as grid:
+        grid.open()
+        with worker_of(WHEEL) as worker:
+            train_new_jobs(worker, "masks.frag", [EXACT_JOB], head="decoder.logits.weight")
+            train_newest_job(worker)
+            images = predicted("models/network", "new-steel", "--invitation", "anna.json")
+            worker.says("predict,").says("taken")
+    assert "3 rounds repeated" in run("fragagg replay --state grid --job 2")
+    return {"images": [only("image shares", one) for one in images]}
+
+
+PARTS = {
+    "masks": (masks, 0),
+    "network": (network, TIES),
+    "prediction": (prediction, TIES),
+    "simulation": (simulation, TRAINED),
+    "study": (study, COUNTED),
+    "laboratory": (laboratory, COUNTED),
+    "backup": (backup, 0),
+    "pip-worker": (old_worker, TIES),
+}
+RELEASE = Release("0.6.0", PARTS)
+
+if __name__ == "__main__":
+    RELEASE.check(RELEASE.recorded())
