@@ -67,6 +67,7 @@ keep = 3
 input = 16
 sample.count = 16
 local.batch = 8
+compression.wire = "bits"
 """
 
 
@@ -95,14 +96,14 @@ def kept_of_prediction() -> set[Path]:
 
 
 def prediction() -> Answers:
-    """Another release computes the kept parts again, but a withdrawal must still find them."""
+    """It goes on with the kept parts, except those that a withdrawal has deleted."""
     os.environ["XDG_STATE_HOME"] = os.path.abspath("record")
     before = kept_of_prediction()
     run("frag cut images/heats heats.frag --tile 32 --angles 0 --split train")
     run("frag withdraw heats.frag --image aged/P4/0.png")
     assert set() < kept_of_prediction() < before, "the withdrawal must delete only its own"
     said = notes_of(*PREDICT.split())
-    assert "going on with" in said or "computed anew" in said, said
+    assert "going on with" in said, said
     assert os.listdir("stopped") == ["areas.csv"]
     return {"rows": [only("image share_pearlite", row) for row in table("stopped/areas.csv")]}
 

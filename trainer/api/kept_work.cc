@@ -17,8 +17,10 @@ namespace {
 namespace fs = std::filesystem;
 
 std::string key_of_parts(const Json& model, const PredictOptions& given) {
+  // The first release that kept parts. Later ones go on with them, unless kVersionOfParts changes.
+  constexpr char kSince[] = "0.6.0";
   return xxh3_128_hex(
-      json_text({kVersionOfParts, FRAG_VERSION, model, given.pixel_size, given.angles, given.views,
+      json_text({kVersionOfParts, kSince, model, given.pixel_size, given.angles, given.views,
                  given.channel_files, given.as_cut, given.features, given.reading, given.region,
                  given.tile.value_or(-1), given.compute_all, given.default_pixel_size}));
 }
