@@ -3,17 +3,20 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <chrono>
 #include <cmath>
+#include <deque>
 #include <exception>
+#include <future>
 #include <optional>
 #include <set>
-#include <thread>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/stop.h"
+#include "libfrag/http/client/connection.h"
 
 namespace frag {
 namespace {
@@ -21,7 +24,8 @@ namespace {
 namespace fs = std::filesystem;
 using Clock = Health::Clock;
 
-constexpr std::size_t kPiece = 65536;
+constexpr std::size_t kReadBytes = 65536;
+constexpr std::uint64_t kSmallestPiece = 256 << 10, kLargestPiece = 4 << 20;
 // Assumed bytes per second of an untried mirror: tried before all others, but a running transfer
 // switches to it only if the current mirror is slow.
 constexpr double kUntriedFirst = 1e9, kUntriedInstead = 1e6;
@@ -54,11 +58,12 @@ void FileTransfer::fetch(const WantedBytes& wanted, const fs::path& path,
                          const std::function<void(std::uint64_t)>& step,
                          const Cancelled& cancelled) {
   std::uint64_t kept = kept_bytes(path, wanted.range.count);
-  while (true) {
+  // After wrong bytes, one mirror sends all, so that the fault can be traced.
+  for (auto way = &FileTransfer::pull_in_pieces;; way = &FileTransfer::pull_all) {
     FileWriter file(path, kept);
     std::set<std::size_t> givers;
     try {
-      givers = pull_all(
+      givers = (this->*way)(
           wanted, kept,
           [&](std::string_view bytes) {
             file.write(bytes);
@@ -78,9 +83,9 @@ void FileTransfer::fetch(const WantedBytes& wanted, const fs::path& path,
 }
 
 std::string FileTransfer::get(const WantedBytes& wanted, const Cancelled& cancelled) {
-  while (true) {
+  for (auto way = &FileTransfer::pull_in_pieces;; way = &FileTransfer::pull_all) {
     std::string all;
-    const auto givers = pull_all(
+    const auto givers = (this->*way)(
         wanted, 0, [&all](std::string_view bytes) { all += bytes; }, cancelled);
     if (wanted.sha256.empty() || sha256_hex(all) == wanted.sha256) return all;
     wrong(givers, wanted.file);
@@ -118,9 +123,65 @@ void FileTransfer::get_together(const std::vector<WantedBytes>& parts,
       ++next;
     }
   };
-  const std::set<std::size_t> givers = pull_all(all, 0, divide, cancelled);
+  const std::set<std::size_t> givers = pull_in_pieces(all, 0, divide, cancelled);
   if (!damaged.empty()) wrong(givers, all.file);
   for (const std::size_t index : damaged) take(index, get(parts[index], cancelled));
+}
+
+// More connections would gain nothing, or be refused: FTP servers allow few logins.
+bool FileTransfer::is_gentle() const {
+  for (std::size_t i = 0; i < mirrors_.size(); ++i) {
+    if (mirrors_.name(i).starts_with("ftp:")) return true;
+  }
+  return http::connection().rate > 0 || mirrors_.saves_requests();
+}
+
+std::uint64_t FileTransfer::count_pieces(std::uint64_t bytes) const {
+  if (is_gentle()) return 1;
+  const std::lock_guard lock(mutex_);
+  // Beside other requests, small pieces would only wait for a connection.
+  const std::uint64_t small = bytes / (requests_ == 0 ? kSmallestPiece : 2 * kSmallestPiece);
+  return std::max(std::clamp<std::uint64_t>(small, 1, kConnections), bytes / kLargestPiece);
+}
+
+// As pull_all(). The first piece streams into `sink`; later ones wait in memory for their turn.
+std::set<std::size_t> FileTransfer::pull_in_pieces(const WantedBytes& wanted, std::uint64_t done,
+                                                   const Sink& sink, const Cancelled& cancelled) {
+  const std::uint64_t rest = wanted.range.count - done, size = rest / count_pieces(rest) + 1;
+  const auto next_piece = [&] {
+    const http::ByteRange range{wanted.range.first + done,
+                                std::min(size, wanted.range.count - done)};
+    done += range.count;
+    return WantedBytes{wanted.file, range, ""};
+  };
+  std::atomic<bool> abandoned{false};
+  const auto pull_piece = [&](const WantedBytes& piece) {
+    std::string bytes;
+    auto givers = pull_all(
+        piece, 0, [&bytes](std::string_view some) { bytes += some; },
+        [&] { return abandoned || over(cancelled); });
+    return std::pair(std::move(bytes), std::move(givers));
+  };
+  std::deque<std::future<std::pair<std::string, std::set<std::size_t>>>> coming;
+  const auto ask_ahead = [&](std::size_t pieces) {
+    while (coming.size() < pieces && done < wanted.range.count)
+      coming.push_back(std::async(std::launch::async, pull_piece, next_piece()));
+  };
+  try {
+    const WantedBytes first = next_piece();
+    ask_ahead(kConnections - 1);
+    std::set<std::size_t> givers = pull_all(first, 0, sink, cancelled);
+    for (; !coming.empty(); coming.pop_front()) {
+      ask_ahead(kConnections + 1);
+      auto [bytes, its_givers] = coming.front().get();
+      givers.merge(its_givers);
+      sink(bytes);
+    }
+    return givers;
+  } catch (...) {
+    abandoned = true;
+    throw;
+  }
 }
 
 // Fetches everything after `done`, from one mirror after another; returns the mirrors used.
@@ -145,28 +206,28 @@ void FileTransfer::pull(std::size_t number, const WantedBytes& wanted, std::uint
   const auto seconds = [&began] {
     return std::chrono::duration<double>(Clock::now() - began).count();
   };
-  auto downloader = take_downloader();
+  http::Downloader downloader(mirrors_.options().client, {}, mirrors_.idle());
   std::optional<Clock::time_point> paused;  // until then, if the mirror was left for that
-  downloader->set_cancelled([&] {
+  downloader.set_cancelled([&] {
     if (over(cancelled)) return true;
-    if (!downloader->paused_until()) return outrun(number, seconds(), done - before);
-    if (has_other(number)) paused = downloader->paused_until();
+    if (!downloader.paused_until()) return outrun(number, seconds(), done - before);
+    if (has_other(number)) paused = downloader.paused_until();
     return paused.has_value();
   });
-  std::array<char, kPiece> piece;
+  std::array<char, kReadBytes> piece;
   bool open = false, left = false;
   std::exception_ptr failure;
   const auto next = [&]() -> std::size_t {
     try {
       if (!open) {
-        const MirrorAddress mirror = mirrors_.mirror(number, *downloader);
-        downloader->open(mirror.file_url(wanted.file, mirrors_.dataset()),
-                         http::ByteRange{wanted.range.first + done, wanted.range.count - done});
+        const MirrorAddress mirror = mirrors_.mirror(number, downloader);
+        downloader.open(mirror.file_url(wanted.file, mirrors_.dataset()),
+                        http::ByteRange{wanted.range.first + done, wanted.range.count - done});
         open = true;
       }
       if (done > before && outrun(number, seconds(), done - before))
         throw Error(Errc::interrupted, "");
-      return downloader->read(piece.data(), piece.size());
+      return downloader.read(piece.data(), piece.size());
     } catch (const Error& error) {
       if (over(cancelled)) throw;
       left = error.code() == Errc::interrupted;
@@ -178,15 +239,17 @@ void FileTransfer::pull(std::size_t number, const WantedBytes& wanted, std::uint
     const std::lock_guard lock(mutex_);
     Server& server = servers_[number];
     --server.busy;
+    --requests_;
+    request_ended_.notify_one();
     server.bytes += done - before;
     server.seconds += seconds();
     server.fruitless += done == before ? 1 : 0;
     bytes_ += done - before;
     if (done > before) server.health.delivered();
     if (paused) server.health.busy(*paused, {});
-    if (left && !paused) server.health.outrun(Clock::now());
-    if (failure) learn(number, failure);
-    if (!failure && !left) idle_.push_back(std::move(downloader));
+    if (left && !paused && server.health.ask_again() <= Clock::now())
+      server.health.outrun(Clock::now());
+    if (failure) learn(number, began, failure);
   };
   try {
     while (const std::size_t got = next()) {
@@ -206,8 +269,9 @@ std::size_t FileTransfer::choose(const Cancelled& cancelled) {
   while (true) {
     throw_if_stopped();
     if (over(cancelled)) throw Error(Errc::interrupted, "the file is no longer wanted");
-    {
-      const std::lock_guard lock(mutex_);
+    const int most = is_gentle() ? kConnections / 2 : kConnections;
+    std::unique_lock lock(mutex_);
+    if (requests_ < most) {
       const auto now = Clock::now();
       std::optional<std::size_t> best;
       double best_rate = -1;
@@ -234,10 +298,11 @@ std::size_t FileTransfer::choose(const Cancelled& cancelled) {
       }
       if (best) {
         ++servers_[*best].busy;
+        ++requests_;
         return *best;
       }
     }
-    std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    request_ended_.wait_for(lock, std::chrono::milliseconds(20));
   }
 }
 
@@ -247,12 +312,17 @@ void FileTransfer::note(const std::string& text) {
 }
 
 // Caller holds the lock.
-void FileTransfer::learn(std::size_t number, const std::exception_ptr& failure) {
-  servers_[number].failed_at = bytes_;
+void FileTransfer::learn(std::size_t number, Clock::time_point began,
+                         const std::exception_ptr& failure) {
+  Server& server = servers_[number];
+  server.failed_at = bytes_;
   try {
     std::rethrow_exception(failure);
   } catch (const Error& error) {
-    if (servers_[number].health.learn(error, Clock::now()))
+    // One break of the link ends all requests that are under way, and counts once.
+    if (error.code() == Errc::unavailable && began < server.failed_when) return;
+    server.failed_when = Clock::now();
+    if (server.health.learn(error, Clock::now()))
       note(mirror_note(mirrors_.name(number), error.what()));
   }
 }
@@ -297,17 +367,10 @@ bool FileTransfer::outrun(std::size_t number, double seconds, std::uint64_t byte
   for (std::size_t i = 0; i < servers_.size(); ++i) {
     const Server& other = servers_[i];
     if (i == number || other.health.is_unusable() || now < other.health.ask_again()) continue;
+    if (!other.rate() && other.busy > 0) continue;  // its trial is under way
     if (other.rate().value_or(kUntriedInstead) > kMuchFaster * rate) return true;
   }
   return false;
-}
-
-std::unique_ptr<http::Downloader> FileTransfer::take_downloader() {
-  const std::lock_guard lock(mutex_);
-  if (idle_.empty()) return std::make_unique<http::Downloader>(mirrors_.options().client);
-  auto downloader = std::move(idle_.back());
-  idle_.pop_back();
-  return downloader;
 }
 
 std::uint64_t FileTransfer::bytes() const {

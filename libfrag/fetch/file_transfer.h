@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Fetches a dataset's files from its mirrors: the fastest first, another if one fails. Every byte
-// is verified by SHA-256.
+// is verified by SHA-256. A large range travels in pieces over several connections, because lost
+// packets slow each connection down.
 //
 // Thread-safe.
 #pragma once
 
+#include <condition_variable>
 #include <cstdint>
 #include <exception>
 #include <filesystem>
 #include <functional>
-#include <memory>
 #include <mutex>
 #include <optional>
 #include <set>
@@ -36,6 +37,9 @@ class FileTransfer {
  public:
   using Cancelled = std::function<bool()>;
 
+  // The most requests at a time, of all calls together.
+  static constexpr int kConnections = 8;
+
   // `mirrors` must outlive this object. Once `cancelled` returns true, fetches end with
   // Errc::interrupted; it is called from many threads.
   explicit FileTransfer(const Mirrors& mirrors, std::function<bool()> cancelled = {});
@@ -51,7 +55,7 @@ class FileTransfer {
   // The same, into memory.
   std::string get(const WantedBytes& wanted, const Cancelled& cancelled = {});
 
-  // Fetches ranges of one file, which ascend and do not overlap, in one request that also covers
+  // Fetches ranges of one file, which ascend and do not overlap, as one range that also covers
   // the bytes between them. Calls `take` with the index and the bytes of each as soon as they are
   // verified. Errors as fetch().
   void get_together(const std::vector<WantedBytes>& parts,
@@ -69,7 +73,8 @@ class FileTransfer {
     double seconds = 0;
     int busy = 0;                 // fetches in progress
     std::uint64_t failed_at = 0;  // bytes() at its last failure
-    int fruitless = 0;            // requests that brought no byte
+    Health::Clock::time_point failed_when{};
+    int fruitless = 0;  // requests that brought no byte
 
     // Bytes per second; nullopt if the mirror is untried.
     std::optional<double> rate() const;
@@ -79,23 +84,28 @@ class FileTransfer {
   std::size_t choose(const Cancelled& cancelled);
   bool has_other(std::size_t number) const;
   using Sink = std::function<void(std::string_view)>;
+  bool is_gentle() const;
+  std::uint64_t count_pieces(std::uint64_t bytes) const;
+  std::set<std::size_t> pull_in_pieces(const WantedBytes& wanted, std::uint64_t done,
+                                       const Sink& sink, const Cancelled& cancelled);
   std::set<std::size_t> pull_all(const WantedBytes& wanted, std::uint64_t done, const Sink& sink,
                                  const Cancelled& cancelled);
   bool outrun(std::size_t number, double seconds, std::uint64_t bytes) const;
   void pull(std::size_t number, const WantedBytes& wanted, std::uint64_t& done, const Sink& sink,
             const Cancelled& cancelled);
   void wrong(const std::set<std::size_t>& givers, const std::string& what);
-  void learn(std::size_t number, const std::exception_ptr& failure);
+  void learn(std::size_t number, Health::Clock::time_point began,
+             const std::exception_ptr& failure);
   void note(const std::string& text);
   [[noreturn]] void fail() const;
-  std::unique_ptr<http::Downloader> take_downloader();
 
   const Mirrors& mirrors_;
   const std::function<bool()> cancelled_;
 
   mutable std::mutex mutex_;  // guards all below
+  std::condition_variable request_ended_;
+  int requests_ = 0;  // under way
   std::vector<Server> servers_;
-  std::vector<std::unique_ptr<http::Downloader>> idle_;
   std::vector<std::string> notes_;
   std::uint64_t bytes_ = 0;
 };

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/fetch/mirror_provider.h"
 
+#include <array>
+#include <future>
 #include <utility>
 
 #include "libfrag/base/error.h"
 
 namespace frag {
 namespace {
-
-constexpr int kConnectionsEach = 2;
 
 class ServiceProvider : public Provider {
  public:
@@ -22,10 +22,12 @@ class ServiceProvider : public Provider {
         cross_check_(cross_check) {}
 
   void give(std::uint64_t first, std::uint64_t end, const Take& take) override {
-    const StatedDigests stated = cross_check_.ask(aside_, number_, first, end);
+    auto digests = std::async(std::launch::async,
+                              [&] { return cross_check_.ask(aside_, number_, first, end); });
     auto query = wanted_.query(first, end);
     query.emplace_back("format", name_of(wanted_.format));
     downloader_.open(url_ + "/v1/sample" + http::make_query(query), most_bytes(first, end));
+    const StatedDigests stated = digests.get();
     SampleReader reader(
         [this](char* buffer, std::size_t capacity) { return downloader_.read(buffer, capacity); });
     for (std::uint64_t position = first; position < end; ++position) {
@@ -35,12 +37,20 @@ class ServiceProvider : public Provider {
       if (!problem.empty()) throw WrongAnswer("sent " + problem);
       cross_check_.confirm(stated, position, *fragment);
       fragment->id = wanted_.list.at(position);
+      if (position + 1 == end) read_end(reader);
       if (!take(std::move(*fragment))) return;
     }
-    if (next(reader)) throw WrongAnswer("sent more fragments than requested");
   }
 
  private:
+  // Comes before the last fragment ends the fetch, so that the connection stays open.
+  void read_end(SampleReader& reader) {
+    if (next(reader)) throw WrongAnswer("sent more fragments than requested");
+    std::array<char, 4096> padding;
+    while (downloader_.read(padding.data(), padding.size()) > 0) {
+    }
+  }
+
   // Image formats add little to the pixels even if they cannot compress them.
   std::uint64_t most_bytes(std::uint64_t first, std::uint64_t end) const {
     constexpr std::uint64_t kAroundAll = std::uint64_t{1} << 20, kAroundEach = 16384;
@@ -83,8 +93,8 @@ class MirrorProvider : public Provider {
         shards_(shards),
         wanted_(wanted),
         cross_check_(cross_check),
-        downloader_(mirrors.options().client, cancelled),
-        aside_(cross_check.client(), cancelled) {}
+        downloader_(mirrors.options().client, cancelled, mirrors.idle()),
+        aside_(cross_check.client(), cancelled, mirrors.idle()) {}
 
   void give(std::uint64_t first, std::uint64_t end, const Take& take) override {
     if (!provider_) connect();
@@ -121,7 +131,8 @@ class MirrorProvider : public Provider {
 std::vector<Connection> connections_to(const Mirrors& mirrors, ShardSets& shards,
                                        const WantedSample& wanted, CrossCheck& cross_check) {
   std::vector<Connection> connections;
-  for (int connection = 0; connection < kConnectionsEach; ++connection) {
+  const int each = mirrors.size() == 1 ? 4 : 2;
+  for (int connection = 0; connection < each; ++connection) {
     for (std::size_t i = 0; i < mirrors.size(); ++i) {
       connections.push_back({mirrors.name(i), [&mirrors, &shards, &wanted, &cross_check,
                                                i](const std::function<bool()>& cancelled) {

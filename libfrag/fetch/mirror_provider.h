@@ -13,9 +13,10 @@
 
 namespace frag {
 
-// Makes two connections per mirror, so that one answer is on its way while the other is read. All
-// arguments must outlive the connections. A mirror that offers neither rendering nor shards is
-// refused when first asked. Fragments rendered by fragd are compared by `cross_check`.
+// Makes two connections per mirror, so that one answer is on its way while the other is read, and
+// four to a single one, because lost packets slow each connection down. All arguments must outlive
+// the connections. A mirror that offers neither rendering nor shards is refused when first asked.
+// Fragments rendered by fragd are compared by `cross_check`.
 std::vector<Connection> connections_to(const Mirrors& mirrors, ShardSets& shards,
                                        const WantedSample& wanted, CrossCheck& cross_check);
 

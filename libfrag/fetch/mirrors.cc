@@ -32,8 +32,9 @@ constexpr std::uint64_t kMostTable = std::uint64_t{4} << 30;
 // Describes all mirrors at once, each on its own thread.
 class Roundup {
  public:
-  Roundup(const std::vector<std::string>& urls, const MirrorsOptions& options)
-      : options_(options), answers_(urls.size()) {
+  Roundup(const std::vector<std::string>& urls, const MirrorsOptions& options,
+          http::IdleConnections* idle)
+      : options_(options), idle_(idle), answers_(urls.size()) {
     for (std::size_t i = 0; i < urls.size(); ++i)
       threads_.emplace_back([this, i, url = urls[i]] { ask(i, url); });
   }
@@ -89,7 +90,8 @@ class Roundup {
   };
 
   void ask(std::size_t i, const std::string& url) {
-    http::Downloader downloader(options_.client, [this] { return enough_.load(); });
+    http::Downloader downloader(
+        options_.client, [this] { return enough_.load(); }, idle_);
     Health health;
     while (!enough_ && !health.is_unusable()) {
       if (Health::Clock::now() < health.ask_again()) {
@@ -115,6 +117,7 @@ class Roundup {
   }
 
   const MirrorsOptions options_;
+  http::IdleConnections* const idle_;
   std::atomic<bool> enough_{false};
   std::mutex mutex_;  // guards the answers
   std::condition_variable changed_;
@@ -166,7 +169,7 @@ std::optional<MirrorAddress> Mirrors::packed() const {
 
 void Mirrors::find_dataset() {
   std::string packed_dataset;
-  Roundup roundup(urls_, options_);
+  Roundup roundup(urls_, options_, idle());
   while (const auto i = roundup.next()) {
     MirrorDescription& description = roundup.description(*i);
     if (description.mirror.kind == MirrorKind::shards) {
@@ -209,7 +212,7 @@ std::string Mirrors::fetch_signature() {
     if (options_.trust.empty() && (!known_[i] || (again && answered))) continue;
     auto until = std::chrono::steady_clock::now() + kPatience;
     bool postponed = false;
-    http::Downloader downloader(options_.client);
+    http::Downloader downloader(options_.client, {}, idle());
     downloader.set_cancelled([&] {
       if (const auto pause = downloader.paused_until()) {
         until = *pause + kPatience;

@@ -39,6 +39,8 @@ class Mirrors {
   const MirrorsOptions& options() const { return options_; }
   // The pauses of all downloads with options().client.
   const http::RateLimits& limits() const { return *options_.client.limits; }
+  // For all downloads from these mirrors, so that one sample's connections serve the next.
+  http::IdleConnections* idle() const { return &idle_; }
   // Whether fewer requests are worth more bytes, because a mirror limits their number severely.
   bool saves_requests() const { return limits().are_costly(http::RateLimits::Clock::now()); }
 
@@ -65,6 +67,7 @@ class Mirrors {
   void load_tables();
 
   MirrorsOptions options_;
+  mutable http::IdleConnections idle_;
   std::vector<std::string> urls_;
   MetadataFiles files_;
   std::unique_ptr<const Catalog> catalog_;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <atomic>
 #include <exception>
+#include <optional>
 #include <thread>
 #include <utility>
 
@@ -30,26 +31,32 @@ struct Relay::Chunk {
   std::vector<EncodedFragment> got;  // at positions first, first + 1, ...
   std::size_t handed_on = 0;         // how many of `got` were delivered
   int workers = 0;
-  Clock::time_point since;           // when the current worker started
+  const Worker* leader = nullptr;    // the others challenge it
+  Clock::time_point since;           // when the leader started
   std::uint64_t since_position = 0;  // the position it started at
   Clock::time_point progress;        // when the last fragment arrived
-  std::atomic<bool> complete{false};
+  bool complete = false;
 
   std::uint64_t position() const { return first + got.size(); }
+  void lead(const Worker& worker, Clock::time_point now) {
+    leader = &worker;
+    since = progress = now;
+    since_position = position();
+  }
 };
 
 struct Relay::Worker {
   Connection connection;
   Health health;
   std::uint64_t fragments = 0;
-  double seconds = 0;  // time spent fetching
+  std::uint64_t received = 0;  // also those that another had brought before
+  double seconds = 0;          // in requests that have ended
   std::shared_ptr<Chunk> chunk;
-  std::atomic<const Chunk*> asked_for{nullptr};  // the chunk its provider is fetching
-  std::unique_ptr<Provider> provider;            // used by its own thread only
+  Clock::time_point began;                   // its request for `chunk`
+  std::optional<std::uint64_t> catch_up_by;  // the position at which it gives up a race
+  std::atomic<bool> needless{false};         // the rest of that request
+  std::unique_ptr<Provider> provider;        // used by its own thread only
   std::thread thread;
-
-  // Fragments per second; 0 if not known yet.
-  double rate() const { return seconds > 0 ? static_cast<double>(fragments) / seconds : 0; }
 };
 
 Relay::Relay(std::vector<Connection> connections, const RelaySettings& settings)
@@ -161,33 +168,37 @@ std::shared_ptr<Relay::Chunk> Relay::choose(const Worker& worker, Clock::time_po
 bool Relay::worth_help(const Chunk& chunk, const Worker& worker, Clock::time_point now) const {
   const double elapsed = seconds_of(now - chunk.since);
   if (elapsed < kPatientSeconds / 2) return false;
-  if (seconds_of(now - chunk.progress) > 2 * kPatientSeconds) return true;
-  const auto left = static_cast<double>(chunk.end - chunk.position());
-  const auto came = static_cast<double>(chunk.position() - chunk.since_position);
-  const double theirs = came > 0 ? left * elapsed / came : 1e9;
-  const double ours = worker.rate() > 0 ? left / worker.rate() : 0;
-  return theirs > kPatientSeconds && ours < theirs / 2;
+  const auto came = std::max<std::uint64_t>(chunk.position() - chunk.since_position, 1);
+  // Seconds per fragment, theirs and those of a connection to our mirror.
+  const double theirs =
+      std::max(elapsed / static_cast<double>(came), seconds_of(now - chunk.progress));
+  if (theirs * static_cast<double>(chunk.end - chunk.position()) < kPatientSeconds) return false;
+  double seconds = 0, received = 0;
+  bool is_asked = false;
+  for (const auto& one : workers_) {
+    if (one->connection.url != worker.connection.url) continue;
+    is_asked = is_asked || one->chunk != nullptr;
+    seconds += one->seconds + (one->chunk != nullptr ? seconds_of(now - one->began) : 0);
+    received += static_cast<double>(one->received);
+  }
+  return received > 0 ? seconds / received < theirs / 2 : !is_asked;
 }
 
 // Called with the lock held, and returns with it held.
 void Relay::fetch(Worker& worker, const std::shared_ptr<Chunk>& chunk,
                   std::unique_lock<std::mutex>& lock) {
-  const auto began = Clock::now();
   const std::uint64_t from = chunk->position();
-  if (++chunk->workers == 1) {
-    chunk->since = began;
-    chunk->since_position = from;
-    chunk->progress = began;
-  }
+  worker.began = Clock::now();
+  if (++chunk->workers == 1) chunk->lead(worker, worker.began);
   worker.chunk = chunk;
-  worker.asked_for = chunk.get();
+  worker.catch_up_by.reset();
+  worker.needless = false;
   lock.unlock();
   std::exception_ptr failure;
   try {
     if (worker.provider == nullptr) {
       worker.provider = worker.connection.connect([this, &worker] {
-        const Chunk* asked_for = worker.asked_for;
-        if (asked_for != nullptr && asked_for->complete) return true;
+        if (worker.needless) return true;
         const std::lock_guard guard(mutex_);
         return done_;
       });
@@ -196,15 +207,16 @@ void Relay::fetch(Worker& worker, const std::shared_ptr<Chunk>& chunk,
     worker.provider->give(from, chunk->end, [&](EncodedFragment fragment) {
       return accept(worker, *chunk, position++, std::move(fragment));
     });
-    if (position < chunk->end && !chunk->complete)
+    if (position < chunk->end && !worker.needless)
       throw Error(Errc::unavailable,
                   "the sample ended early, after " + std::to_string(position) + " fragments");
   } catch (...) {
     failure = std::current_exception();
   }
+  // An open connection would go on receiving the rest of its answer.
+  if (failure || worker.needless) worker.provider.reset();
   lock.lock();
-  worker.seconds += seconds_of(Clock::now() - began);
-  worker.asked_for = nullptr;
+  worker.seconds += seconds_of(Clock::now() - worker.began);
   worker.chunk.reset();
   --chunk->workers;
   if (failure && !done_) learn(worker, failure);
@@ -213,13 +225,27 @@ void Relay::fetch(Worker& worker, const std::shared_ptr<Chunk>& chunk,
 
 bool Relay::accept(Worker& worker, Chunk& chunk, std::uint64_t position, EncodedFragment fragment) {
   const std::lock_guard lock(mutex_);
-  if (done_ || chunk.complete) return false;
-  if (position != chunk.position()) return true;  // a helper was faster
+  if (done_ || worker.needless) return false;
+  const auto now = Clock::now();
+  ++worker.received;
+  if (position < chunk.position()) {
+    // One that is twice as fast catches up within twice the lead that it finds.
+    if (!worker.catch_up_by) worker.catch_up_by = position + 2 * (chunk.position() - position);
+    worker.needless = position > *worker.catch_up_by;
+    if (worker.needless) worker.health.outrun(now);
+    return !worker.needless;
+  }
+  const bool overtakes = chunk.leader != &worker;
+  if (overtakes) chunk.lead(worker, now);
   chunk.got.push_back(std::move(fragment));
-  chunk.progress = Clock::now();
+  chunk.progress = now;
   ++worker.fragments;
   worker.health.delivered();
   chunk.complete = chunk.position() == chunk.end;
+  for (const auto& other : workers_) {
+    if (other->chunk.get() == &chunk && other.get() != &worker && (overtakes || chunk.complete))
+      other->needless = true;
+  }
   wake_.notify_all();
   return !chunk.complete;
 }

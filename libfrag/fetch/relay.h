@@ -4,9 +4,10 @@
 // fail.
 //
 // Positions are divided into chunks. Each connection works on one chunk at a time, from the front.
-// An idle connection helps with a chunk whose own connection would take much longer. A connection
-// that fails, stalls or returns wrong data is paused, and another continues its chunk after the
-// last fragment that arrived. At most `window` chunks are held at a time.
+// An idle connection to another mirror challenges one that seems much slower. The race is short,
+// since both may share the client's link: the challenger takes the chunk over if it catches up, and
+// otherwise gives up. A connection that fails, stalls or returns wrong data is paused, and another
+// continues its chunk after the last fragment that arrived. At most `window` chunks are held.
 #pragma once
 
 #include <chrono>

@@ -20,7 +20,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::uint64_t kInMemory = std::uint64_t{64} << 20;
-constexpr std::size_t kSourceConnections = 4;
 // A request costs about as much as this gap, and far more if the server limits their number.
 constexpr Neighbours::Reach kUsualReach{.gap = 64 << 10, .bytes = 8 << 20};
 constexpr Neighbours::Reach kLimitedReach{.gap = 4 << 20, .bytes = 32 << 20};
@@ -224,7 +223,7 @@ void RemoteStore::expect_all_if_limited() const {
 }
 
 void RemoteStore::prefetch(const Cancelled& cancelled) const {
-  for_each_at_once(kSourceConnections, kSourceConnections, [&](std::size_t) {
+  for_each_at_once(FileTransfer::kConnections, FileTransfer::kConnections, [&](std::size_t) {
     while (!cancelled()) {
       std::unique_lock lock(mutex_);
       const std::optional<std::uint32_t> number = expected_.take_first();

@@ -18,6 +18,9 @@ namespace {
 constexpr std::uint64_t kPngShare = 100, kJpegShare = 50;
 // Approximate size of a chunk: small enough to repeat elsewhere, large enough for one request.
 constexpr std::uint64_t kChunkBytes = std::uint64_t{2} << 20;
+// A small sample is divided among all connections, so that the speed of each mirror is known
+// without a race. Chunks have at least this size.
+constexpr std::uint64_t kLeastChunkBytes = std::uint64_t{64} << 10;
 constexpr std::size_t kWindow = 16;
 // Assumed size of a fragment in a shard, in bytes.
 constexpr std::uint64_t kUsualBytes = 32768;
@@ -166,9 +169,12 @@ void SampleFetcher::by_fragments(const WantedSample& wanted, std::uint64_t skip,
   settings.paused = [this] { return mirrors_.limits().any_paused(Health::Clock::now()); };
   const std::uint64_t each =
       set_ ? kUsualBytes : expected_bytes(mirrors_.catalog(), wanted.list.at(skip), wanted);
-  settings.chunk = std::clamp<std::uint64_t>(kChunkBytes / each, 8, 512);
   CrossCheck cross_check(mirrors_, wanted, store_, options_.confirm);
-  Relay relay(connections_to(mirrors_, shards_, wanted, cross_check), settings);
+  std::vector<Connection> connections = connections_to(mirrors_, shards_, wanted, cross_check);
+  const std::uint64_t share = (settings.end - skip - 1) / connections.size() + 1;
+  settings.chunk = std::clamp<std::uint64_t>(
+      std::clamp(share, kLeastChunkBytes / each, kChunkBytes / each), 8, 512);
+  Relay relay(std::move(connections), settings);
   const std::uint64_t confirmed_before = status_.confirmed;
   const std::map<std::string, std::uint64_t> before(status_.mirrors.begin(), status_.mirrors.end());
   const auto take_stock = [&] {

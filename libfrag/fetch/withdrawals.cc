@@ -12,6 +12,7 @@
 #include "libfrag/dataset/features/withdrawn_features.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/withdrawn.h"
+#include "libfrag/fetch/at_once.h"
 #include "libfrag/fetch/kept_results.h"
 #include "libfrag/fetch/private_folder.h"
 #include "libfrag/http/client/client.h"
@@ -21,40 +22,51 @@ namespace frag {
 namespace {
 
 constexpr std::chrono::seconds kBriefly{2};
+constexpr std::size_t kMostMirrorsAtOnce = 16;
 
-// nullopt without an answer.
-std::optional<http::Answer> ask_briefly(const std::string& mirror, const std::string& path) {
+using KeptClient = std::optional<http::Client>;
+
+// nullopt without an answer. A kept connection may have died, so a new one is tried after it.
+std::optional<http::Answer> ask_briefly(KeptClient& client, const std::string& mirror,
+                                        const std::string& path) {
   if (!mirror.starts_with("http")) return std::nullopt;
-  try {
-    http::Client client({.connect_timeout = kBriefly,
-                         .stall_timeout = kBriefly,
-                         .bearer_token = "",
-                         .cancelled = stop_requested});
-    return client.get(http::normalise_base_url(mirror.substr(0, mirror.find('?'))) + path);
-  } catch (const Error& error) {
-    if (error.code() == Errc::interrupted) throw;
-    return std::nullopt;
+  for (bool is_new = false; !is_new; client.reset()) {
+    try {
+      is_new = !client;
+      if (is_new) {
+        client.emplace(http::ClientOptions{.connect_timeout = kBriefly,
+                                           .stall_timeout = kBriefly,
+                                           .bearer_token = "",
+                                           .cancelled = stop_requested});
+      }
+      return client->get(http::normalise_base_url(mirror.substr(0, mirror.find('?'))) + path);
+    } catch (const Error& error) {
+      if (error.code() == Errc::interrupted) throw;
+    }
   }
+  return std::nullopt;
 }
 
-std::optional<http::Answer> ask_for_version(const std::string& mirror, const char* key,
-                                            const std::string& id) {
-  return ask_briefly(mirror, std::string("/files/") + kDatasetFile + http::make_query({{key, id}}));
+std::optional<http::Answer> ask_for_version(KeptClient& client, const std::string& mirror,
+                                            const char* key, const std::string& id) {
+  return ask_briefly(client, mirror,
+                     std::string("/files/") + kDatasetFile + http::make_query({{key, id}}));
 }
 
 // Of the newest version of `id`. If the mirror knows none, because the dataset was cut again or its
 // split undone, the marks of all its datasets: they stand for content, whatever version has it.
-History newest_history(const std::string& mirror, const std::string& id) {
-  const auto newest = ask_for_version(mirror, "newest", id);
+History newest_history(KeptClient& client, const std::string& mirror, const std::string& id) {
+  const auto newest = ask_for_version(client, mirror, "newest", id);
   if (!newest) return {};
   try {
     if (newest->status == 200) return history_of(newest->body);
-    const auto list = newest->status == 409 ? ask_briefly(mirror, "/v1/datasets") : std::nullopt;
+    const auto list =
+        newest->status == 409 ? ask_briefly(client, mirror, "/v1/datasets") : std::nullopt;
     if (!list) return {};
     History all;
     for (const Json& one : json_get<Json>(list->json(mirror), "datasets", mirror)) {
       const auto other =
-          ask_for_version(mirror, "dataset", json_get<std::string>(one, "id", mirror));
+          ask_for_version(client, mirror, "dataset", json_get<std::string>(one, "id", mirror));
       if (other && other->status == 200) all.withdrawn.merge(history_of(other->body).withdrawn);
     }
     return all;
@@ -125,9 +137,16 @@ std::vector<RemainingCopy> delete_known_copies(const std::filesystem::path& data
 }
 
 void heed_withdrawals(const std::vector<std::string>& urls, const std::string& id,
-                      const Catalog* catalog) {
-  for (const std::string& url : urls) {
-    const History newest = newest_history(url, id);
+                      const Catalog* catalog, WithdrawalClients* clients) {
+  WithdrawalClients once;
+  WithdrawalClients& used = clients != nullptr ? *clients : once;
+  used.resize(urls.size());
+  std::vector<History> histories(urls.size());
+  for_each_at_once(kMostMirrorsAtOnce, urls.size(),
+                   [&](std::size_t i) { histories[i] = newest_history(used[i], urls[i], id); });
+  for (std::size_t i = 0; i < urls.size(); ++i) {
+    const std::string& url = urls[i];
+    const History& newest = histories[i];
     const Marks& marks = newest.withdrawn;
     if (marks.empty()) continue;
     forget_withdrawn_sources(marks);
@@ -138,7 +157,7 @@ void heed_withdrawals(const std::vector<std::string>& urls, const std::string& i
     if (catalog != nullptr) {
       if (holds_withdrawn(*catalog, marks))
         throw Withdrawn(version + " holds images that were withdrawn, says " + at + kWayOut);
-    } else if (const auto own = ask_for_version(url, "dataset", id);
+    } else if (const auto own = ask_for_version(used[i], url, "dataset", id);
                newest.has(id) && own && own->status == 409) {
       throw Withdrawn(version + " has ended at " + at + ", where images were withdrawn" + kWayOut);
     }

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,7 @@
 #include "libfrag/dataset/catalog.h"
 #include "libfrag/dataset/versions.h"
 #include "libfrag/fetch/copies/known_copies.h"
+#include "libfrag/http/client/client.h"
 
 namespace frag {
 
@@ -39,12 +41,15 @@ struct RemainingCopy {
 std::vector<RemainingCopy> delete_known_copies(const std::filesystem::path& dataset,
                                                std::vector<std::string>& notes);
 
+// The connections of those who ask repeatedly, one for each mirror.
+using WithdrawalClients = std::vector<std::optional<http::Client>>;
+
 // Asks each fragd among `urls` for the newest version of the dataset `id`, and deletes what that
 // has withdrawn from the usual caches. Mirrors that do not answer soon are passed over.
 //
 // Throws Withdrawn if `catalog` has such an image. Without a catalog, because no mirror serves
 // `id`, it does so if the version has ended after any withdrawal.
 void heed_withdrawals(const std::vector<std::string>& urls, const std::string& id,
-                      const Catalog* catalog);
+                      const Catalog* catalog, WithdrawalClients* clients = nullptr);
 
 }  // namespace frag

@@ -11,7 +11,6 @@
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/fetch/places.h"
-#include "libfrag/fetch/withdrawals.h"
 #include "trainer/data/input_match.h"
 
 namespace frag::trainer {
@@ -236,7 +235,7 @@ void SampleReader::look_for_withdrawals(const WantedSet& wanted) {
   constexpr int kPauseFactor = 50;
   const auto start = std::chrono::steady_clock::now();
   if (!options_.data.empty() || wanted.hosted || start < next_look_) return;
-  heed_withdrawals(wanted.mirrors, wanted.dataset, &access_->catalog());
+  heed_withdrawals(wanted.mirrors, wanted.dataset, &access_->catalog(), &lookouts_);
   next_look_ = start + kPauseFactor * (std::chrono::steady_clock::now() - start);
 }
 

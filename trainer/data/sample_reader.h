@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "libfrag/fetch/private_folder.h"
+#include "libfrag/fetch/withdrawals.h"
 #include "trainer/data/fragment_set.h"
 #include "trainer/data/task_sample.h"
 
@@ -83,7 +84,8 @@ class SampleReader {
   std::string dataset_;                     // of access_
   std::vector<std::string> places_;         // of access_
   std::chrono::steady_clock::time_point next_look_;  // for withdrawals
-  std::set<std::string> notes_;                      // already told
+  WithdrawalClients lookouts_;
+  std::set<std::string> notes_;  // already told
 };
 
 }  // namespace frag::trainer

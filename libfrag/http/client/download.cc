@@ -3,12 +3,14 @@
 
 #include <netdb.h>
 #include <netinet/in.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstring>
 #include <thread>
+#include <tuple>
 #include <utility>
 
 #include "libfrag/base/stop.h"
@@ -43,10 +45,48 @@ std::string address_of_node(const std::string& server) {
 
 }  // namespace
 
+IdleConnections::IdleConnections() : process_(::getpid()) {}
+
+IdleConnections::~IdleConnections() {
+  leave_those_of_parent();
+}
+
+// After a fork, using or closing them would disturb the other process.
+void IdleConnections::leave_those_of_parent() {
+  if (std::exchange(process_, ::getpid()) == ::getpid()) return;
+  for (auto& [server, transfers] : idle_) {
+    for (auto& transfer : transfers) std::ignore = transfer.release();
+  }
+  idle_.clear();
+}
+
+std::unique_ptr<CurlTransfer> IdleConnections::take(const std::string& server) {
+  const std::lock_guard lock(mutex_);
+  leave_those_of_parent();
+  auto& transfers = idle_[server];
+  if (transfers.empty()) return std::make_unique<CurlTransfer>();
+  auto transfer = std::move(transfers.back());
+  transfers.pop_back();
+  return transfer;
+}
+
+void IdleConnections::keep(const std::string& server, std::unique_ptr<CurlTransfer> transfer) {
+  transfer->reset();
+  const std::lock_guard lock(mutex_);
+  idle_[server].push_back(std::move(transfer));
+}
+
+void IdleConnections::close(const std::string& server) {
+  const std::lock_guard lock(mutex_);
+  idle_.erase(server);
+}
+
 struct Downloader::Impl {
   ClientOptions options;
   std::function<bool()> cancelled;
-  CurlTransfer transfer;
+  IdleConnections own, *idle = &own;
+  std::string server;  // SCHEME://HOST:PORT of `transfer`
+  std::unique_ptr<CurlTransfer> transfer;
   std::optional<Clock::time_point> paused_until;
 
   // State of the current download.
@@ -61,9 +101,18 @@ struct Downloader::Impl {
   bool ended = false;
   Clock::time_point resume_at;  // because of the limit of bytes per second
 
+  // An unfinished answer closes its connection.
+  void release() {
+    if (transfer && ended) idle->keep(server, std::move(transfer));
+    transfer.reset();
+  }
+
   void start(const std::string& from, std::optional<ByteRange> part, std::uint64_t most,
              const std::string& tag, const std::vector<std::string>& dead_nodes) {
-    transfer.reset();
+    release();
+    server = from.substr(0, from.find('/', from.find("://") + 3));
+    transfer = idle->take(server);
+    intake = {};
     url = from;
     range = part;
     headers.reset();
@@ -71,7 +120,7 @@ struct Downloader::Impl {
     taken = 0;
     received = 0;
     ended = false;
-    CURL* easy = transfer.easy();
+    CURL* easy = transfer->easy();
     if (!tag.empty()) append(headers, "If-Range: " + tag);
     request = file_request(url, range, options.bearer_token);
     if (!dead_nodes.empty())
@@ -90,7 +139,7 @@ struct Downloader::Impl {
           std::to_string(range->first) + "-" + std::to_string(range->first + range->count - 1);
       curl_easy_setopt(easy, CURLOPT_RANGE, bytes.c_str());
     }
-    transfer.start();
+    transfer->start();
   }
 
   static std::size_t on_body(char* data, std::size_t size, std::size_t count, void* user) {
@@ -116,10 +165,12 @@ struct Downloader::Impl {
         std::this_thread::sleep_for(std::min<Clock::duration>(pause, kLongestSleep));
         continue;
       }
-      ended = transfer.move();
-      if (buffer.empty() && !ended) transfer.wait();
+      ended = transfer->move();
+      if (buffer.empty() && !ended) transfer->wait();
+      // After a change of this machine's address, the others would stay silent too.
+      if (ended && transfer->result() == CURLE_OPERATION_TIMEDOUT) idle->close(server);
     }
-    if (buffer.empty()) intake.require(transfer.result(), url, options);
+    if (buffer.empty()) intake.require(transfer->result(), url, options);
   }
 
   // Called at the end of a body that came without a transfer error.
@@ -133,7 +184,7 @@ struct Downloader::Impl {
 
   long status() const {
     long status = 0;
-    curl_easy_getinfo(transfer.easy(), CURLINFO_RESPONSE_CODE, &status);
+    curl_easy_getinfo(transfer->easy(), CURLINFO_RESPONSE_CODE, &status);
     return status;
   }
 
@@ -275,13 +326,17 @@ struct Downloader::Impl {
   }
 };
 
-Downloader::Downloader(ClientOptions options, std::function<bool()> cancelled)
+Downloader::Downloader(ClientOptions options, std::function<bool()> cancelled,
+                       IdleConnections* idle)
     : impl_(std::make_unique<Impl>()) {
+  if (idle != nullptr) impl_->idle = idle;
   impl_->options = std::move(options);
   impl_->cancelled = std::move(cancelled);
 }
 
-Downloader::~Downloader() = default;
+Downloader::~Downloader() {
+  impl_->release();
+}
 
 void Downloader::set_cancelled(std::function<bool()> cancelled) {
   impl_->cancelled = std::move(cancelled);

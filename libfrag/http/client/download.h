@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Streams bodies as they arrive over http, https or ftp, whole or a byte range. The connection
-// stays open between downloads.
+// stays open between downloads, and in IdleConnections for later Downloaders.
 //
 // A Downloader belongs to one thread.
 #pragma once
@@ -9,20 +9,44 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "libfrag/http/client/client.h"
 #include "libfrag/http/ranges.h"
 
 namespace frag::http {
 
+class CurlTransfer;
+
+// Open connections that no Downloader uses now, by server. Thread-safe.
+class IdleConnections {
+ public:
+  IdleConnections();
+  ~IdleConnections();
+
+ private:
+  friend class Downloader;
+  std::unique_ptr<CurlTransfer> take(const std::string& server);  // a new one if there is none
+  void keep(const std::string& server, std::unique_ptr<CurlTransfer> transfer);
+  void close(const std::string& server);
+  void leave_those_of_parent();
+
+  std::mutex mutex_;  // guards all below
+  std::map<std::string, std::vector<std::unique_ptr<CurlTransfer>>> idle_;
+  int process_;
+};
+
 class Downloader {
  public:
   // `cancelled` is called at least ten times per second while a download waits. Once it returns
-  // true the download ends with Errc::interrupted.
-  explicit Downloader(ClientOptions options = {}, std::function<bool()> cancelled = {});
+  // true the download ends with Errc::interrupted. `idle` must outlive this object; null: its own.
+  explicit Downloader(ClientOptions options = {}, std::function<bool()> cancelled = {},
+                      IdleConnections* idle = nullptr);
   ~Downloader();
   Downloader(const Downloader&) = delete;
   Downloader& operator=(const Downloader&) = delete;

@@ -334,7 +334,7 @@ void Server::Impl::start(const std::string& listen) {
                             "enable_keep_alive",
                             "yes",
                             "keep_alive_timeout_ms",
-                            "10000",
+                            limits.all > 0 ? "120000" : "10000",  // with limits, idle ones give way
                             "tcp_nodelay",
                             "1",
                             "decode_url",

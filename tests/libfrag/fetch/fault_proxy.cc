@@ -12,6 +12,7 @@
 #include <chrono>
 #include <cstring>
 #include <stdexcept>
+#include <utility>
 
 namespace frag::test {
 namespace {
@@ -40,8 +41,9 @@ void pause_for(int milliseconds) {
 
 }  // namespace
 
-FaultProxy::FaultProxy(int port, Fault fault, std::uint64_t reach, std::uint64_t seed)
-    : server_port_(port), fault_(fault), reach_(reach), seed_(seed) {
+FaultProxy::FaultProxy(int port, Fault fault, std::uint64_t reach, std::uint64_t seed,
+                       std::function<void(std::size_t)> carry)
+    : server_port_(port), fault_(fault), reach_(reach), seed_(seed), carry_(std::move(carry)) {
   listener_ = ::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
   sockaddr_in address = loopback(0);
   socklen_t size = sizeof address;
@@ -119,6 +121,7 @@ void FaultProxy::serve(int client, std::uint64_t number) {
 
 bool FaultProxy::pass(int client, char* piece, std::size_t size, std::uint64_t sent,
                       std::uint64_t at) {
+  if (carry_) carry_(size);
   const bool strikes = sent <= at && at < sent + size;
   if (fault_ == Fault::slow) {
     for (std::size_t i = 0; i < size && !over_; i += 100) {

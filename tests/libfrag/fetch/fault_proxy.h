@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <mutex>
 #include <string>
 #include <thread>
@@ -27,7 +28,9 @@ inline constexpr int kFaults = 8;
 class FaultProxy {
  public:
   // Proxies 127.0.0.1:`port`. The fault occurs at byte seed mod `reach` of a connection's answer.
-  FaultProxy(int port, Fault fault, std::uint64_t reach, std::uint64_t seed);
+  // `carry` gets the size of each piece of an answer, and may delay it.
+  FaultProxy(int port, Fault fault, std::uint64_t reach, std::uint64_t seed,
+             std::function<void(std::size_t)> carry = {});
   ~FaultProxy();
   FaultProxy(const FaultProxy&) = delete;
   FaultProxy& operator=(const FaultProxy&) = delete;
@@ -45,6 +48,7 @@ class FaultProxy {
   const int server_port_;
   const Fault fault_;
   const std::uint64_t reach_, seed_;
+  const std::function<void(std::size_t)> carry_;
   int listener_ = -1;
   int port_ = 0;
   std::atomic<bool> over_{false};

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <list>
 #include <string>
 #include <vector>
@@ -16,15 +17,23 @@ namespace frag::test {
 
 class TestMirror {
  public:
-  explicit TestMirror(const std::filesystem::path& dataset)
-      : TestMirror(std::vector<std::filesystem::path>{dataset}) {}
-  explicit TestMirror(const std::vector<std::filesystem::path>& datasets)
+  // Sees each answer before it is sent, and may change it. Called from many threads.
+  using Watch = std::function<void(const http::Request&, http::Response&)>;
+
+  explicit TestMirror(const std::filesystem::path& dataset, const Watch& watch = {})
+      : TestMirror(std::vector<std::filesystem::path>{dataset}, watch) {}
+  explicit TestMirror(const std::vector<std::filesystem::path>& datasets, const Watch& watch = {})
       : folders_(datasets.begin(), datasets.end()),
         mirror_(addresses(), {.cache_bytes = 1 << 24}),
-        server_({}, [this](http::Request& request) { return mirror_.handle(request); }) {}
+        server_({}, [this, watch](http::Request& request) {
+          http::Response response = mirror_.handle(request);
+          if (watch) watch(request, response);
+          return response;
+        }) {}
 
   std::string url() const { return server_.url(); }
   int port() const { return server_.port(); }
+  std::uint64_t connections() const { return server_.connections().accepted; }
 
  private:
   std::vector<const DatasetFolder*> addresses() const {
