@@ -307,7 +307,8 @@ Offer<Lease> Coordinator::next_task(std::int64_t worker, Millis wait, const Abil
 // Whether the worker would take a part of the open round if it asked.
 bool Coordinator::is_idle(std::int64_t worker) const {
   const auto record = state_.workers.find(worker);
-  return record != state_.workers.end() && record->second.job == state_.current &&
+  const bool asks_for_tasks = membership_.abilities_of(worker) != nullptr;  // unlike an evaluator
+  return asks_for_tasks && record != state_.workers.end() && record->second.job == state_.current &&
          membership_.is_here(worker, clock_()) && !membership_.is_resting(worker) &&
          leases_.held_by(worker) == nullptr && !parts_.has_done_enough(worker) &&
          failures_.of(state_.job(state_.current), record->second, clock_()) == nullptr;
@@ -406,21 +407,22 @@ std::pair<std::int64_t, std::string> Coordinator::holder_of(std::int64_t worker,
   return {task->job, state_.workers.at(worker).name};
 }
 
-TaskRecord Coordinator::judge(std::int64_t worker, const std::string& id) {
+TaskRecord Coordinator::judge(std::int64_t worker, const std::string& id, bool is_piece) {
   advance();
   hear(worker, 0);
   TaskRecord task = task_of(id);
   const Judgement judgement = acceptance_.judge(task, worker);
   if (judgement.can_count()) return task;
   Change refused = change();
-  acceptance_.count_refusal(refused, task, worker, judgement);
+  if (!is_piece || judgement.standing != Standing::repeated)
+    acceptance_.count_refusal(refused, task, worker, judgement);
   commit(refused);
   if (judgement.standing == Standing::late) leases_.end(id);
   throw Error(Errc::refused, judgement.why);
 }
 
-Admission Coordinator::admit(std::int64_t worker, const std::string& id) {
-  const TaskRecord task = judge(worker, id);
+Admission Coordinator::admit(std::int64_t worker, const std::string& id, bool is_piece) {
+  const TaskRecord task = judge(worker, id, is_piece);
   // An upload may take longer than a lease lasts, so it starts with a full length.
   if (state_.tasks.contains(id) && held(task)) leases_.renew(task, clock_());
   Admission admission = acceptance_.admission_of(task);

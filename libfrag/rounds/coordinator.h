@@ -173,8 +173,9 @@ class Coordinator {
   std::pair<std::int64_t, std::string> holder_of(std::int64_t worker,
                                                  const std::string& task) const;
 
-  // Called before the bytes of a result are read; throws if the result cannot count.
-  Admission admit(std::int64_t worker, const std::string& task);
+  // Called before the bytes of a result are read; throws if the result cannot count. The other
+  // pieces of a result that was refused do not count as repetitions.
+  Admission admit(std::int64_t worker, const std::string& task, bool is_piece = false);
   // Called before accept() if the result has sizes; see Screening. Refuses the result, or those of
   // the open round that stand out next to it, as reject() does, and returns them. Throws as
   // accept().
@@ -275,7 +276,7 @@ class Coordinator {
   TaskRecord task_of(const std::string& id);
   // Returns the task if this worker's result for it counts or still could. Otherwise counts the
   // refusal and throws it.
-  TaskRecord judge(std::int64_t worker, const std::string& id);
+  TaskRecord judge(std::int64_t worker, const std::string& id, bool is_piece = false);
   void rest_sender(const TaskRecord& refused);
   void note_failure(std::int64_t job, const std::string& name, Failure failure);
   std::optional<Obstacle> obstacle() const;

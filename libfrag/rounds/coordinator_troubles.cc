@@ -32,7 +32,10 @@ void Coordinator::note_failure(std::int64_t job, const std::string& name, Failur
 // A process that crashes cannot say why, and its successor would take the same task.
 void Coordinator::note_loss(const TaskRecord& task) {
   const std::string name = name_of_worker(task.worker);
-  if (!failures_.count_loss(task.job, name)) return;
+  const Failure* told =
+      failures_.of(state_.job(task.job), state_.workers.at(task.worker), clock_());
+  if (told != nullptr && told->kind == FailureKind::retrying) return;  // that is the better reason
+  if (!failures_.count_loss(task, name)) return;
   note_failure(task.job, name,
                {.why = "it has fallen silent or started again in " +
                        std::to_string(Failures::kLossesOfFailure) +

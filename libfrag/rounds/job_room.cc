@@ -21,7 +21,10 @@ std::uint64_t bytes_to_keep(const JobSpec& spec, std::uint64_t first) {
     return static_cast<double>(std::clamp<std::int64_t>(rounds, 1, spec.rounds));
   };
   const double results = kept(spec.keep) * static_cast<double>(spec.needed());
-  const double files = 1 + kept(spec.keep_weights) + results * least_size_of_result(spec);
+  // Each version then has what its rounding has left, and the kept steps are as large as another.
+  const bool keeps_rests = spec.compression.wire == Wire::bits && spec.local.adapters == 0;
+  const double versions = (1 + kept(spec.keep_weights)) * (keeps_rests ? 2 : 1);
+  const double files = versions + results * least_size_of_result(spec);
   return static_cast<std::uint64_t>(std::min(files * static_cast<double>(first), 1e15));
 }
 

@@ -95,6 +95,8 @@ std::string without_public_tensors(const std::string& file) {
   std::string thin;
   std::uint64_t next = 0;
   for (const PublicTensor& tensor : public_tensors_in(file, file.size())) {
+    if (sha256_hex(std::string_view(file).substr(tensor.offset, tensor.bytes)) != tensor.sha256)
+      return file;
     thin.append(file, next, tensor.offset - next);
     next = tensor.offset + tensor.bytes;
   }

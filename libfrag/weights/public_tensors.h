@@ -51,7 +51,8 @@ class PublicTensors {
   std::optional<FileCache> cache_;  // made when it is first needed
 };
 
-// The file without the bytes of its public tensors.
+// The file without the bytes of its public tensors. It stays whole if one of them has changed, as
+// in a later version of a job.
 std::string without_public_tensors(const std::string& file);
 
 // Gives `write` the file of `file_bytes` from which that was made. Returns false, after any part of

@@ -59,6 +59,9 @@ http::Response Service::offer(http::Request& request, Roles roles, const Ask& as
   const double seconds = poll_seconds(asked);
   auto can = json_get_or<rounds::Abilities>(asked, "can", {}, "the request's body");
   if (rounds::runs_calls(can) && !has_own_mirror_) std::erase(can, rounds::kReadsHosted);
+  // Up to 0.6.0, our workers listed nothing if they had images of their own.
+  if (can.empty() && request.header("user-agent").value_or("").starts_with("libfrag/"))
+    can.emplace_back(rounds::kHasOwnData);
   const auto until =
       Steady::now() + std::chrono::duration_cast<Steady::duration>(duration<double>(seconds));
   const auto wait = static_cast<rounds::Millis>(seconds * 1000);
@@ -298,7 +301,9 @@ class Service::TaskLock {
 Response Service::put_result(Request& request) {
   const std::int64_t worker = require_worker(request, kWorker);
   const std::string& task = request.captures.at("task");
-  const auto admission = coordinate([&](rounds::Coordinator& c) { return c.admit(worker, task); });
+  const auto admission = coordinate([&](rounds::Coordinator& c) {
+    return c.admit(worker, task, request.param("piece").has_value());
+  });
   const auto layout = layout_of(admission.base);
   const auto meter = admission.tensor_factor > 0 ? meter_of(admission.measured_from) : nullptr;
   std::optional<Upload> upload;

@@ -65,6 +65,9 @@ ServiceOptions service_options(const Options& options) {
   service.state = options.state;
   service.join_token = join_token(options);
   service.uploads.at_once = options.uploads;
+  // Complete pieces wait among the broken uploads.
+  service.uploads.kept =
+      std::max(service.uploads.kept, 2 * static_cast<std::size_t>(options.uploads));
   service.min_free = options.min_free_mib << 20;
   service.rate = options.rate;
   service.quota = options.quota;

@@ -22,5 +22,8 @@ FRAG_FUZZ(bytes) {
   check(json, frag::rounds::job_spec_from_json);
   check(json, frag::rounds::lease_from_json);
   check(json, frag::rounds::job_status_from_json);
+  check(json, frag::rounds::beat_from_json);
+  check(json, frag::rounds::spent_from_json);
+  check(json, frag::rounds::link_from_json);
   check(json, frag::sample_spec_from_json);
 }

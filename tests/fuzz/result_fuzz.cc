@@ -17,10 +17,10 @@ using namespace frag::rounds;
 namespace {
 
 // Two matrices, a vector, statistics and a counter.
-TensorLayout base_layout() {
+TensorLayout base_layout(std::int64_t rows) {
   std::vector<TensorInfo> tensors(5);
   const char* names[] = {"n", "a", "b", "c", "m"};
-  const std::vector<std::int64_t> shapes[] = {{1}, {2, 3}, {2}, {2, 2}, {2}};
+  const std::vector<std::int64_t> shapes[] = {{1}, {rows, 3}, {2}, {2, 2}, {2}};
   for (std::size_t t = 0; t < tensors.size(); ++t) {
     tensors[t].name = names[t];
     tensors[t].shape = shapes[t];
@@ -47,7 +47,8 @@ struct Scratch {
 }  // namespace
 
 FRAG_FUZZ(bytes) {
-  static const TensorLayout base = base_layout();
+  static const TensorLayout small = base_layout(2), large = base_layout(350);
+  const TensorLayout& base = bytes.find(kSparseBits) == std::string_view::npos ? small : large;
   static const Scratch scratch;
   {
     frag::FileWriter file(scratch.path);

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "libfrag/weights/public_tensors.h"
 #include "libfrag/weights/safetensors.h"
 #include "tests/fuzz/fuzz.h"
 
@@ -8,4 +9,5 @@ FRAG_FUZZ(bytes) {
     if (frag::rounds::tensor_bytes(weights, tensor).size() != tensor.bytes) __builtin_trap();
   }
   frag::rounds::not_weights(weights.layout);
+  if (frag::rounds::without_public_tensors(weights.file).size() > bytes.size()) __builtin_trap();
 }

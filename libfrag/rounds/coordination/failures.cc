@@ -2,6 +2,7 @@
 #include "libfrag/rounds/coordination/failures.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "libfrag/rounds/abilities.h"
 #include "libfrag/rounds/millis.h"
@@ -43,9 +44,10 @@ void Failures::note(std::int64_t job, const std::string& worker, Failure failure
   failures_.insert_or_assign({job, worker}, std::move(failure));
 }
 
-bool Failures::count_loss(std::int64_t job, const std::string& worker) {
+bool Failures::count_loss(const TaskRecord& task, const std::string& worker) {
   if (losses_.size() >= 2 * Membership::kMostWorkers) losses_.clear();
-  return ++losses_[{job, worker}] >= kLossesOfFailure;
+  Losses& losses = losses_[{task.job, worker}];
+  return std::exchange(losses.last, task.id) != task.id && ++losses.tasks >= kLossesOfFailure;
 }
 
 void Failures::clear(std::int64_t job, const std::string& worker, std::optional<FailureKind> only) {

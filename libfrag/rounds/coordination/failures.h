@@ -61,7 +61,7 @@ class Failures {
   void note(std::int64_t job, const std::string& worker, Failure failure);
   // Counts a task whose worker has fallen silent or joined again. Returns whether that has happened
   // so often since its last result that the job may be what ends its process.
-  bool count_loss(std::int64_t job, const std::string& worker);
+  bool count_loss(const TaskRecord& task, const std::string& worker);
 
   // With `only`, other kinds stay. A bar always does.
   void clear(std::int64_t job, const std::string& worker, std::optional<FailureKind> only = {});
@@ -82,7 +82,11 @@ class Failures {
   const Membership& membership_;
   const Roster& roster_;
   std::map<std::pair<std::int64_t, std::string>, Failure> failures_;  // by job and worker's name
-  std::map<std::pair<std::int64_t, std::string>, int> losses_;
+  struct Losses {
+    int tasks = 0;
+    std::string last;  // its lease may come back, and be lost again
+  };
+  std::map<std::pair<std::int64_t, std::string>, Losses> losses_;
 };
 
 }  // namespace frag::rounds

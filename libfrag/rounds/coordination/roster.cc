@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "libfrag/base/unicode.h"
 
@@ -53,8 +54,8 @@ void Roster::note_spent(const std::string& name, std::int64_t job, const Spent& 
 
 void Roster::note_link(const std::string& name, const Link& link, Millis now) {
   Entry& entry = entry_of(name, now);
-  entry.activity.link = link;
-  entry.told_link = now;
+  const std::optional<Link> before = std::exchange(entry.activity.link, link);
+  if (!before || to_json(*before) != to_json(link)) entry.told_link = now;
 }
 
 Activity Roster::activity_of(const std::string& name, bool has_task, std::int64_t job) const {

@@ -45,7 +45,7 @@ class Roster {
 
   // With a `job`, what it has spent on others is left out.
   Activity activity_of(const std::string& name, bool has_task, std::int64_t job = 0) const;
-  // Whether it has told its link within the last hour.
+  // Whether it has measured its link within the last hour.
   bool knows_link(const std::string& name, Millis now) const;
 
   // Whether it has lately said that it rests.

@@ -127,6 +127,44 @@ TEST_CASE("a slow worker gets a task only if faster ones do not take it") {
   }
 }
 
+TEST_CASE("an evaluator is no faster worker for whom a slow one would wait") {
+  JobSpec job = testing::measured_job(3);
+  job.lease_s = job.deadline_s = 1000;
+  testing::Campaign grid(job);
+  const std::int64_t desk = grid.worker("desk");
+  grid.coordinator->next_evaluation(grid.worker("evaluator"), 0);
+  grid.do_round(desk);
+  const std::string slow = grid.ask(desk);
+  grid.wait(10);
+  grid.send(desk, slow);
+  grid.close();
+  REQUIRE(std::ranges::count(grid.status().events, "slow", &EventStatus::kind) == 1);
+  CHECK_FALSE(grid.ask(desk).empty());
+}
+
+TEST_CASE("several outages in one long task are no crashes") {
+  testing::Campaign grid(testing::job_of(1, 1, 1));
+  const std::int64_t desk = grid.worker("desk");
+  const std::string task = grid.ask(desk);
+  for (int outage = 0; outage < 5; ++outage) {
+    grid.wait(11);
+    grid.coordinator->heartbeat(desk, task);
+  }
+  CHECK(grid.status().workers.front().failure.empty());
+}
+
+TEST_CASE("a link is measured again after an hour, however often its worker repeats it") {
+  testing::Campaign grid;
+  const std::int64_t desk = grid.worker("desk");
+  grid.coordinator->next_task(desk, 0, {kProbes, kReadsHosted});
+  CHECK_FALSE(grid.coordinator->links().at(0).has_value());
+  for (int minute = 0; minute <= 60; ++minute) {
+    grid.coordinator->note_activity(desk, {"", {}, Link{2e6, 5e5, 0.06}});
+    CHECK(grid.coordinator->lacks_link(desk) == (minute == 60));
+    grid.wait(60);
+  }
+}
+
 TEST_CASE("parts that nobody has begun come before those of stragglers") {
   JobSpec job = testing::job_of(4, 1, 1);
   job.lease_s = job.deadline_s = 1000;

@@ -44,6 +44,9 @@ TEST_CASE("thin weights become whole only from kept tensors that have their dige
   write_file_atomic(dir / "thin", without_public_tensors(file));
   const FileReader thin(dir / "thin");
   CHECK(thin.size() == file.size() - 5 * sizeof(float));
+  std::string tuned = file;
+  tuned[listed[0].offset] ^= 1;
+  CHECK(without_public_tensors(tuned) == tuned);
   PublicTensors kept(dir / "kept");
   const auto restored = [&] {
     std::string whole;

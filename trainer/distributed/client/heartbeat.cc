@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 namespace frag::trainer {
 
@@ -26,6 +27,7 @@ void Heartbeat::expect_wanted() const {
 void Heartbeat::tell_trouble(const std::string& trouble) const {
   const std::lock_guard lock(mutex_);
   trouble_ = trouble;
+  beats_with_progress_ = 0;
 }
 
 void Heartbeat::run() {
@@ -34,18 +36,21 @@ void Heartbeat::run() {
   const std::chrono::duration<double> period(
       std::max(0.05, options_.beat_s > 0 ? options_.beat_s : options_.lease_s / 3.0));
   std::unique_lock lock(mutex_);
+  std::optional<std::int64_t> done;
   while (!wake_.wait_for(lock, period, [this] { return stop_.load(); })) {
-    const std::string trouble = trouble_;
+    rounds::Beat said = options_.progress();
+    beats_with_progress_ =
+        std::exchange(done, said.done) != said.done ? beats_with_progress_ + 1 : 0;
+    if (beats_with_progress_ >= 2) trouble_.clear();
+    said.trouble = trouble_;
     lock.unlock();
-    if (!beat(link, trouble)) return;
+    if (!beat(link, said)) return;
     lock.lock();
   }
 }
 
-bool Heartbeat::beat(AggregatorLink& link, const std::string& trouble) {
+bool Heartbeat::beat(AggregatorLink& link, const rounds::Beat& said) {
   try {
-    rounds::Beat said = options_.progress();
-    said.trouble = trouble;
     return link.heartbeat(options_.path, said) || !look_at_job();
   } catch (const Error& error) {
     // Other errors: retry at the next beat. The worker's own requests report a lasting problem.

@@ -46,14 +46,15 @@ class Heartbeat {
   // Throws GivenUp with the reason if wanted() is false.
   void expect_wanted() const;
 
-  // The next beats say why the task is stuck; empty: it continues. Thread-safe.
+  // The next beats say why the task is stuck; empty: it continues. They also stop saying it
+  // once they have seen progress twice in a row. Thread-safe.
   void tell_trouble(const std::string& trouble) const;
 
-  // Calls `read(cancelled)`, like SampleReader::read, and retries while `whom` does not answer.
+  // Calls `read(cancelled)`, like SampleReader::read, and retries while mirrors do not answer.
   // Throws GivenUp once the lease is no longer wanted.
   template <class Read>
-  auto read_while_wanted(Read read, const std::string& whom = "the job's mirrors") const {
-    return RetryPolicy(whom).persist([&] {
+  auto read_while_wanted(Read read) const {
+    return RetryPolicy("the job's mirrors").persist([&] {
       expect_wanted();
       try {
         auto answer = read([this] { return !wanted(); });
@@ -61,8 +62,7 @@ class Heartbeat {
         return answer;
       } catch (const Error& error) {
         expect_wanted();  // GivenUp is then the better reason
-        if (is_outage(error) || (error.code() == Errc::unavailable && whom != options_.url))
-          tell_trouble(error.what());
+        if (error.code() == Errc::unavailable) tell_trouble(error.what());
         throw;
       }
     });
@@ -71,7 +71,7 @@ class Heartbeat {
  private:
   void run();
   // False if further beats are useless.
-  bool beat(AggregatorLink& link, const std::string& trouble);
+  bool beat(AggregatorLink& link, const rounds::Beat& said);
   // Asks whether the lost lease's result is still needed; true if it is not.
   bool look_at_job();
 
@@ -79,8 +79,9 @@ class Heartbeat {
 
   std::string why_;  // written before over_ is set
   std::atomic<bool> over_{false};
-  mutable std::mutex mutex_;  // guards trouble_, and changes of stop_
+  mutable std::mutex mutex_;  // guards the next two, and changes of stop_
   mutable std::string trouble_;
+  mutable int beats_with_progress_ = 0;  // in a row, since the last trouble
   std::condition_variable wake_;
   std::atomic<bool> stop_ = false;
   std::thread thread_;  // last: it uses all of the above

@@ -27,13 +27,10 @@ std::uint64_t bytes_in(const std::vector<http::ByteRange>& ranges) {
   return bytes;
 }
 
-// Each request costs a round trip, but with one piece per connection, all would wait for the
-// unluckiest. So large files get more pieces.
+// One piece for each connection: a further request would cost a round trip, and the server might
+// have deleted an old version by then.
 std::vector<http::PartialBody> pieces_to_fetch(const ArrivingFile& file, std::size_t lanes) {
-  constexpr std::uint64_t kUsualPiece = std::uint64_t{512} << 10, kMostPieces = 256;
-  const std::uint64_t all = bytes_in(file.missing);
-  const std::uint64_t largest = lanes == 1 ? all : std::max(kUsualPiece, all / kMostPieces);
-  const std::uint64_t size = std::max(kLeastOfLane, std::min((all + lanes - 1) / lanes, largest));
+  const std::uint64_t size = std::max(kLeastOfLane, (bytes_in(file.missing) + lanes - 1) / lanes);
   std::vector<http::PartialBody> pieces;
   for (const auto& [first, count] : file.missing) {
     for (std::uint64_t done = 0; done < count; done += size)

@@ -8,7 +8,7 @@
 
 namespace frag::trainer {
 
-rounds::Link probe_link(const std::string& aggregator, const std::string& token) {
+std::optional<rounds::Link> probe_link(const std::string& aggregator, const std::string& token) {
   using Clock = std::chrono::steady_clock;
   constexpr std::chrono::duration<double> kLongest{5};
   constexpr std::size_t kLanes = rounds::Travel::kMostPieces;
@@ -16,14 +16,16 @@ rounds::Link probe_link(const std::string& aggregator, const std::string& token)
 
   const std::string url = aggregator + "/v1/probe";
   Lanes lanes({.bearer_token = token});
+  bool has_failed = false;
   const auto seconds_of = [&](std::size_t count, const auto& transfer) {
     const Clock::time_point began = Clock::now();
     lanes.set_cancelled([=] { return stop_requested() || Clock::now() - began > kLongest; });
     try {
       lanes.on_each(count, transfer);
       return std::chrono::duration<double>(Clock::now() - began).count();
-    } catch (const Error&) {
+    } catch (const Error& error) {
       throw_if_stopped();
+      has_failed = has_failed || error.code() != Errc::interrupted;
       return 2 * kLongest.count();
     }
   };
@@ -39,9 +41,10 @@ rounds::Link probe_link(const std::string& aggregator, const std::string& token)
 
   seconds_of(kLanes, download(1));  // opens the connections
   const double round_trip = seconds_of(1, download(1));
-  return {.down = kDown / seconds_of(kLanes, download(kDown / kLanes)),
-          .up = kUp / seconds_of(kLanes, upload),
-          .round_trip = round_trip};
+  const rounds::Link link{.down = kDown / seconds_of(kLanes, download(kDown / kLanes)),
+                          .up = kUp / seconds_of(kLanes, upload),
+                          .round_trip = round_trip};
+  return has_failed ? std::nullopt : std::optional(link);
 }
 
 }  // namespace frag::trainer

@@ -34,19 +34,27 @@ std::vector<http::ByteRange> around(const std::vector<rounds::PublicTensor>& ten
 }  // namespace
 
 template <class Ask>
-auto VersionFetch::while_wanted(const Heartbeat& heartbeat, const Ask& ask) {
-  // A slow link would otherwise go on with weights that nobody waits for.
+auto VersionFetch::persist(const WantedVersion& wanted, const Heartbeat& heartbeat,
+                           const Ask& ask) {
   struct Ending {
     AggregatorLink& link;
     ~Ending() { link.end_if(stop_requested); }
   } const ending{link_};
-  link_.end_if([&heartbeat] { return stop_requested() || !heartbeat.wanted(); });
-  return heartbeat.read_while_wanted([&](const auto&) { return ask(); }, link_.url());
+  if (!wanted.outlasts_lease) link_.end_if([&] { return stop_requested() || !heartbeat.wanted(); });
+  return RetryPolicy(link_.url()).persist([&] {
+    try {
+      return ask();
+    } catch (const Error& error) {
+      heartbeat.expect_wanted();
+      if (is_outage(error)) heartbeat.tell_trouble(error.what());
+      throw;
+    }
+  });
 }
 
 void VersionFetch::fill(const WantedVersion& wanted, const Heartbeat& heartbeat, ArrivingFile& file,
                         std::optional<std::int64_t> since) {
-  while_wanted(heartbeat, [&] {
+  persist(wanted, heartbeat, [&] {
     link_.fill_weights(wanted.version, file, since);
     return true;
   });
@@ -82,7 +90,7 @@ void VersionFetch::catch_up(const WantedVersion& wanted, const Heartbeat& heartb
 std::string VersionFetch::fetch_whole(const WantedVersion& wanted, const Heartbeat& heartbeat) {
   const std::uint64_t size = wanted.travel.weights_bytes;
   if (size == 0 || size > kLargestWeights)
-    return while_wanted(heartbeat, [&] { return link_.weights(wanted.version); });
+    return persist(wanted, heartbeat, [&] { return link_.weights(wanted.version); });
 
   // Within a job, nothing public is left to take, and the header would cost a round trip.
   ArrivingFile file = all_missing(size);
@@ -109,15 +117,23 @@ std::string VersionFetch::fetch_whole(const WantedVersion& wanted, const Heartbe
     std::ranges::copy(*bytes, &file.bytes[tensor.offset]);
     taken.push_back(tensor);
   }
-  file.missing = around(taken, there, size);
-  fill(wanted, heartbeat, file);
-  if (!taken.empty() && xxh3_128_hex(file.bytes) != wanted.digest) {  // the list was wrong
-    for (const rounds::PublicTensor& tensor : taken)
-      file.missing.push_back({tensor.offset, tensor.bytes});
+  const auto keep_what_has_arrived = [&] {
+    for (const rounds::PublicTensor& tensor : listed)
+      kept.keep(tensor, std::string_view(file.bytes).substr(tensor.offset, tensor.bytes));
+  };
+  try {
+    file.missing = around(taken, there, size);
     fill(wanted, heartbeat, file);
+    if (!taken.empty() && xxh3_128_hex(file.bytes) != wanted.digest) {  // the list was wrong
+      for (const rounds::PublicTensor& tensor : taken)
+        file.missing.push_back({tensor.offset, tensor.bytes});
+      fill(wanted, heartbeat, file);
+    }
+  } catch (const GivenUp&) {
+    keep_what_has_arrived();
+    throw;
   }
-  for (const rounds::PublicTensor& tensor : listed)
-    kept.keep(tensor, std::string_view(file.bytes).substr(tensor.offset, tensor.bytes));
+  keep_what_has_arrived();
   return std::move(file.bytes);
 }
 
@@ -130,10 +146,11 @@ const rounds::ModelWeights& VersionFetch::get(const WantedVersion& wanted,
       std::string file = fetch_whole(wanted, heartbeat);
       if (wanted.travel.weights_bytes == 0 || xxh3_128_hex(file) == wanted.digest) return file;
       // It was damaged on its way. This download is repeated until it fits its ETag.
-      return while_wanted(heartbeat, [&] { return link_.weights(wanted.version); });
+      return persist(wanted, heartbeat, [&] { return link_.weights(wanted.version); });
     };
     const rounds::ModelWeights& weights = held_.get(wanted.version, fetch, wanted.digest);
     job_ = wanted.job;
+    heartbeat.tell_trouble("");
     check_digest("what " + link_.url() + " sent", wanted.version, wanted.digest, held_.digest());
     return weights;
   } catch (const http::AnswerError& error) {

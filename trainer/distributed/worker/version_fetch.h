@@ -22,6 +22,9 @@ struct WantedVersion {
   bool is_first = false;  // of its job
   std::string digest;     // empty from aggregators of 0.2.0
   rounds::Travel travel;
+  // Whether a download goes on after its round has closed. A worker on a slow link needs that in a
+  // training: it would never arrive otherwise, although later versions cost it far less.
+  bool outlasts_lease = false;
 };
 
 class VersionFetch {
@@ -41,7 +44,7 @@ class VersionFetch {
   void fill(const WantedVersion& wanted, const Heartbeat& heartbeat, ArrivingFile& file,
             std::optional<std::int64_t> since = {});
   template <class Ask>
-  auto while_wanted(const Heartbeat& heartbeat, const Ask& ask);
+  auto persist(const WantedVersion& wanted, const Heartbeat& heartbeat, const Ask& ask);
 
   AggregatorLink& link_;
   VersionInMemory held_;

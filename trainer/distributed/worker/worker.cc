@@ -82,7 +82,8 @@ rounds::Abilities abilities_of(const WorkerOptions& options, const Learner& lear
 }
 
 WantedVersion version_of(const rounds::Lease& lease) {
-  return {lease.job, lease.weights, lease.round == 1, lease.weights_digest, lease.travel};
+  return {lease.job,    lease.weights, lease.round == 1, lease.weights_digest,
+          lease.travel, !lease.compute};
 }
 
 class Worker {
@@ -118,8 +119,9 @@ class Worker {
   SampleReader reader_;
   Membership membership_;  // after reader_, because a worker without data must not join
 
-  std::optional<TaskMeter> meter_;  // of the newest task
-  rounds::Activity activity_;       // for the next request
+  std::optional<TaskMeter> meter_;                    // of the newest task
+  rounds::Activity activity_;                         // for the next request
+  std::chrono::steady_clock::time_point next_probe_;  // after one that has failed
   std::int64_t taken_ = 0;
   std::int64_t late_ = 0;
 };
@@ -137,9 +139,14 @@ void Worker::run() {
 Offered<rounds::Lease> Worker::ask(double wait_s) {
   check_();
   AggregatorLink& link = membership_.link();
-  Offered<rounds::Lease> offered = link.ask_for_task(wait_s, can_, activity_);
+  rounds::Abilities can = can_;
+  if (std::chrono::steady_clock::now() < next_probe_) std::erase(can, rounds::kProbes);
+  Offered<rounds::Lease> offered = link.ask_for_task(wait_s, can, activity_);
   activity_.spent.reset();
-  if (offered.wants_link) activity_.link = probe_link(link.url(), membership_.token());
+  if (offered.wants_link) {
+    activity_.link = probe_link(link.url(), membership_.token());
+    if (!activity_.link) next_probe_ = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+  }
   return offered;
 }
 

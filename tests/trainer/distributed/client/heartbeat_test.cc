@@ -50,6 +50,24 @@ void wait_until(const std::function<bool()>& true_at_last) {
 
 }  // namespace
 
+TEST_CASE("heartbeats stop telling of a trouble once the task moves again") {
+  std::atomic<int> with_trouble{0}, without{0}, done{0};
+  std::atomic<bool> moves{false};
+  const http::Server server({}, [&](http::Request& request) {
+    ++(http::read_body(request, 4096).find("trouble") == std::string::npos ? without
+                                                                           : with_trouble);
+    return http::Response::json({{"lease_s", 0.1}});
+  });
+  const Heartbeat heartbeat({server.url(), "t", "", kPath, 3, 0.1, {}, 0, [&] {
+                               return rounds::Beat{.done = moves ? ++done : done.load()};
+                             }});
+  heartbeat.tell_trouble("the line broke");
+  wait_until([&] { return with_trouble >= 5; });
+  const int before = without;
+  moves = true;
+  wait_until([&] { return without > before; });
+}
+
 TEST_CASE("a lost lease is wanted until its result is no longer needed") {
   Aggregator aggregator{409};
   const Heartbeat heartbeat(aggregator.options());

@@ -109,6 +109,21 @@ TEST_CASE("a worker that is behind gets the steps since its version, as long as 
   CHECK(one.do_task() == weights.size() - fixed);
 }
 
+TEST_CASE("the weights of a training arrive even if their round has closed meanwhile") {
+  GridOfDesks grid;
+  grid.start(two_part_weights(1, rounds::TensorKind::parameter), 3);
+  Desk slow(grid.owner.url(), "slow");
+  const rounds::Lease lease = slow.next_lease();
+  slow.link.give_up(path_of(lease));
+  Desk(grid.owner.url(), "fast").do_task();
+  const Heartbeat heartbeat({slow.link.url(), slow.token, "", path_of(lease), lease.job, 0.1,
+                             [](const JobBrief&) { return "it has closed"; }});
+  while (heartbeat.wanted()) std::this_thread::sleep_for(std::chrono::milliseconds(10));
+  slow.fetch.get({lease.job, lease.weights, true, lease.weights_digest, lease.travel, true},
+                 heartbeat);
+  CHECK(slow.do_task() == (4688 + 6250) * 18);
+}
+
 TEST_CASE("a worker that does not know bits takes part with whole weights") {
   GridOfDesks grid;
   grid.start(two_part_weights(1, rounds::TensorKind::parameter), 2);
