@@ -117,9 +117,10 @@ inline constexpr double kMostFragmentsOfImage = 12;
 inline constexpr double kQuorum = 0.75, kMostFaster = 1.5;
 // More would each take too few steps.
 inline constexpr std::int64_t kMostNodes = 16;
-// Rounds are lengthened until their transfers take this share of the time of their steps. But nodes
-// that meet less often than that hardly learn from each other.
-inline constexpr double kShareOfTransfers = 0.2, kLeastRounds = 10;
+// Rounds are lengthened until their transfers take this share of the time of their steps on one
+// core. Most desktops are several times as fast, and spend that much more. But nodes that meet less
+// often than the second number hardly learn from each other.
+inline constexpr double kShareOfTransfers = 0.1, kLeastRounds = 10;
 
 // ---- A classifier of pixels
 

@@ -9,7 +9,7 @@ namespace {
 // 3.2 million weights are 900 kB in two bits, and 500 kB in one. A step may cost 0.02 s of
 // transfers.
 constexpr UsualRound kRound{
-    .steps = 20, .all_steps = 2000, .seconds_of_step = 0.05, .weights = 3'200'000};
+    .steps = 20, .all_steps = 2000, .seconds_of_step = 0.1, .weights = 3'200'000};
 constexpr rounds::Link kFastLink{1e8, 1e8, 0.001}, kPoorLink{1e6, 5e5, 0.06}, kModem{5e3, 5e3, 0.3};
 
 RoundPlan plan_for(std::vector<rounds::Link> links) {
