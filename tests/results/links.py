@@ -2,8 +2,8 @@
 """Measures training on a grid whose workers are behind poor links, for docs/explanation/results.md.
 
 Needs what hosts.py and pixels.py need, and the encoders in the hub's cache. The programs are on
-PATH. The owner and the aggregator share a host, and all other caches begin empty. `mitoses` needs
---raw, as tuning.py describes it.
+PATH and in FRAG_BIN_DIR. The owner and the aggregator share a host, and all other caches begin
+empty. `mitoses` needs --raw, as tuning.py describes it.
 """
 
 import argparse
@@ -11,7 +11,9 @@ import contextlib
 import csv
 import json
 import os
+import re
 import shutil
+import statistics
 import subprocess
 import sys
 import time
@@ -24,6 +26,10 @@ from hosts import POOR, Hosts, Link
 from pixels import dice_per_image, run
 from services import until
 from tuning import lay_out_mitoses
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "server/aggregator"))
+from fragagg_process import Fragagg, call  # noqa: E402
+from fragagg_process import job as job_of  # noqa: E402
 
 DATA = Path(os.environ.get("FRAG_TEST_DATA", "../shared/data")).resolve()
 HUB = os.environ.get("HF_HOME", Path.home() / ".cache/huggingface")
@@ -61,8 +67,9 @@ def auto(command: list, name: str, watch=lambda: None) -> Run:
 class LinkedGrid(contextlib.ExitStack):
     """An aggregator, and workers of one thread that each have such a link."""
 
-    def __init__(self, name: str, link: Link | None) -> None:
+    def __init__(self, name: str, link: Link | None, *options: object) -> None:
         super().__init__()
+        self.options = options
         self.name, self.link, self.folder = name, link, Path(f"{name}.hosts").resolve()
         self.workers, self.desks = {}, {}
 
@@ -72,8 +79,8 @@ class LinkedGrid(contextlib.ExitStack):
             shutil.rmtree(folder, ignore_errors=True)
         self.hosts = self.enter_context(Hosts(self.folder))
         self.centre, state = self.hosts.add("centre"), self.folder / "grid"
-        address = f"{self.centre.address}:8443"
-        self.start(self.centre, "connect to", "fragagg", "--state", state, "--address", address)
+        words = "--state", state, "--address", f"{self.centre.address}:8443", *self.options
+        self.start(self.centre, "connect to", "fragagg", *words)
         self.invitations = {
             role: run("fragagg", "invite", role, "--state", state, "--role", role).strip()
             for role in ("worker", "submit")
@@ -190,8 +197,65 @@ def mitoses(options: argparse.Namespace) -> None:
     print(f"poor / good: {seconds['poor'] / seconds['good']:.2f}")
 
 
+def seconds_to_average(weights: bytes, result: bytes, count: int) -> float:
+    """How long an aggregator takes to close a round of that many such results."""
+    length = 8 + int.from_bytes(result[:8], "little")
+    header = json.loads(result[8:length])
+    kinds = json.loads(header["__metadata__"]["frag"])["kinds"]
+    text = json.dumps(header | {"__metadata__": {"frag": json.dumps({"kinds": kinds})}}).encode()
+    result = len(text).to_bytes(8, "little") + text + result[length:]
+    shutil.rmtree("averaging", ignore_errors=True)
+    aggregator = Fragagg("averaging")
+    port, keys = aggregator.port, {"compression": {"wire": "bits", "bits": 1}}
+    call(port, "POST", "/v1/jobs", job_of(count, 2, 1.0) | keys | {"rule": {"name": "fedavgm"}})
+    call(port, "PUT", "/v1/jobs/1/weights", weights)
+    token = call(port, "POST", "/v1/workers", {"name": "all"})["token"]
+    for _ in range(count):
+        task = call(port, "POST", "/v1/tasks", {}, token)["lease"]["task"]
+        call(port, "PUT", f"/v1/tasks/{task}/result", result, token)
+    began = time.monotonic()
+    call(port, "POST", "/v1/tasks", {}, token)
+    seconds = time.monotonic() - began
+    aggregator.stop()
+    return seconds
+
+
+def thousand(_: argparse.Namespace) -> None:
+    """After `steel`. Its job runs briefly on one connection per worker, as a large grid allows."""
+    trained, rounds = Path("poor/auto-training").resolve(), 5
+    text = re.sub("rounds = .*", f"rounds = {rounds}", (trained / "job.toml").read_text())
+    with LinkedGrid("costs", POOR, "--uploads", 2) as grid:
+        mirror = grid.hosts.add("mirror")
+        grid.start(mirror, "listening", "fragd", trained / "copy.frag", "--host", mirror.address)
+        for worker in "a", "b":
+            grid.add_worker(worker)
+        Path("costs.toml").write_text(f'mirrors = ["http://{mirror.address}:8080"]\n{text}')
+        run(*grid.as_owner("submit", "costs.toml", "--wait"))
+        status = json.loads(run(*grid.as_owner("status", "--json")))
+    computing = statistics.mean(one["spent"]["compute_s"] for one in status["workers"])
+    moving = statistics.mean(one["seconds"] for one in status["history"][1:]) - computing
+    result = next(grid.folder.glob("grid/results/*")).read_bytes()
+    weights = (grid.folder / "grid/weights/00000000.safetensors").read_bytes()
+    averaging = seconds_to_average(weights, result, 750)
+    print(f"a task computes for {computing:.1f} s and waits for {moving:.1f} s;", end=" ")
+    print(f"750 results of {len(result)} bytes are averaged in {averaging:.1f} s")
+
+    job = tomllib.loads(text)
+    Path("thousand.toml").write_text(re.sub("nodes = .*", "nodes = 1000", text))
+    rate = job["sample"]["count"] / computing
+    bandwidth = len(weights) * (job["compression"]["bits"] + 0.25) / 32 * 2 / moving
+    words = "--times-only", "--rate", rate, "--bandwidth", bandwidth, "--latency", 0
+    fleet = "--speeds", "lognormal:0.2", "--data", trained / "copy.frag", "--json"
+    (simulated,) = json.loads(run("fragtrain", "simulate", "thousand.toml", *words, *fleet))
+    seconds = statistics.mean(one["seconds"] for one in simulated["history"][2:]) + averaging
+    print(f"a round takes {seconds:.1f} s; the median desktop computes {computing / seconds:.0%}")
+    for way, count in ("to", 750), ("from", 1000):
+        print(f"{way} the aggregator: {8e-6 * count * len(result) / seconds:.0f} Mbit/s on average,")
+        print(f"  and {16e-6 * count * len(result) / moving:.0f} Mbit/s if no desktop is to wait")
+
+
 def main() -> None:
-    parts = {part.__name__: part for part in (steel, glands, mitoses)}
+    parts = {part.__name__: part for part in (steel, glands, mitoses, thousand)}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("part", choices=parts)
     parser.add_argument("--only", nargs="+", help="the names of the runs to make")
