@@ -117,7 +117,8 @@ std::size_t Intake::on_header(char* data, std::size_t size, std::size_t count, v
     intake.too_much_ = true;
     return 0;
   }
-  if (line.substr(0, 5) == "HTTP/") intake.headers_.clear();
+  if (line.starts_with("HTTP/")) intake.headers_.clear();
+  intake.is_in_head_ = line.starts_with("HTTP/") || (intake.is_in_head_ && !trimmed(line).empty());
   const std::size_t colon = line.find(':');
   if (colon != std::string_view::npos) {
     std::string name(line.substr(0, colon));
@@ -166,6 +167,8 @@ void Intake::require(CURLcode result, const std::string& url, const ClientOption
     throw TooMuch(shown_url(url) + ": the server sends more than the " + format_bytes(most_) +
                   " that were asked for");
   }
+  if (result == CURLE_OK && is_in_head_)  // libcurl takes that for an empty answer
+    throw Error(Errc::unavailable, shown(url) + ": the answer breaks off in its headers");
   if (result == CURLE_OK || (result == CURLE_WRITE_ERROR && status() >= 300)) return;
   throw_if_proxy_failed(easy_, shown(url), last_host_of(easy_));
   Errc kind = Errc::unavailable;

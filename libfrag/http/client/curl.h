@@ -97,7 +97,7 @@ class Intake {
   HeaderMap headers_;
   std::size_t head_bytes_ = 0;
   std::uint64_t body_bytes_ = 0, most_ = 0;
-  bool too_much_ = false;
+  bool too_much_ = false, is_in_head_ = false;
   std::array<char, CURL_ERROR_SIZE> reason_{};  // libcurl's, of a failure
 };
 
