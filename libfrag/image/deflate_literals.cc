@@ -8,6 +8,8 @@
 #include <cstring>
 #include <utility>
 
+#include "libfrag/base/error.h"
+
 namespace frag {
 namespace {
 
@@ -200,6 +202,22 @@ void append_zlib_literals(std::span<const std::uint8_t> data, std::string& out) 
   const std::uint32_t checksum = libdeflate_adler32(1, data.data(), data.size());
   for (int shift = 24; shift >= 0; shift -= 8)
     out.push_back(static_cast<char>(checksum >> shift & 0xff));
+}
+
+void append_zlib(std::span<const std::uint8_t> data, libdeflate_compressor* matcher,
+                 std::string& out) {
+  constexpr std::size_t kRepetitive = 4;  // the factor by which literals then shrink the data
+  if (matcher == nullptr) throw Error(Errc::internal, "libdeflate cannot create a compressor");
+  const std::size_t start = out.size();
+  append_zlib_literals(data, out);
+  const std::size_t literals = out.size() - start;
+  if (literals > data.size() / kRepetitive) return;
+
+  // With no more space than the literals took, libdeflate returns 0 if it cannot do better.
+  std::string matched(literals, '\0');
+  const std::size_t size =
+      libdeflate_zlib_compress(matcher, data.data(), data.size(), matched.data(), matched.size());
+  if (size > 0) out.replace(start, literals, matched, 0, size);
 }
 
 }  // namespace frag

@@ -12,8 +12,6 @@ namespace frag {
 namespace {
 
 constexpr int kDeflateLevel = 1;
-// If literals shrink the data by at least this factor, libdeflate tries to do better with matches.
-constexpr std::size_t kRepetitive = 4;
 
 void put_u32(std::string& out, std::uint32_t value) {
   for (int shift = 24; shift >= 0; shift -= 8)
@@ -77,18 +75,8 @@ std::string_view PngEncoder::encode(const Image& image) {
 }
 
 void PngEncoder::append_compressed() {
-  const std::size_t start = file_.size();
-  append_zlib_literals(rows_, file_);
-  const std::size_t literals = file_.size() - start;
-  if (literals > rows_.size() / kRepetitive) return;
-
   if (!compressor_) compressor_.reset(libdeflate_alloc_compressor(kDeflateLevel));
-  if (!compressor_) throw Error(Errc::internal, "libdeflate cannot create a compressor");
-  // With no more space than the literals took, libdeflate returns 0 if it cannot do better.
-  std::string matched(literals, '\0');
-  const std::size_t size = libdeflate_zlib_compress(compressor_.get(), rows_.data(), rows_.size(),
-                                                    matched.data(), matched.size());
-  if (size > 0) file_.replace(start, literals, matched, 0, size);
+  append_zlib(rows_, compressor_.get(), file_);
 }
 
 void JpegEncoder::Deleter::operator()(void* handle) const {

@@ -16,24 +16,32 @@ http::Response batches_answer(const trainer::BatchSource& source, RenderGate& ga
   const auto marks = json_get_or<std::vector<std::string>>(asked, "withdrawn", {}, what);
   if (holds_withdrawn(source.catalog, {marks.begin(), marks.end()}))
     throw http::HttpError(410, "the job's dataset holds images that were withdrawn");
-  RenderedBody body;
-  body.next = body.end = number_param(request, "skip").value_or(0);
-  if (body.next >= batches->size()) {
+  const std::uint64_t skip = number_param(request, "skip").value_or(0);
+  if (skip >= batches->size()) {
     throw http::HttpError(
         400, "skip must be less than the number of batches, " + std::to_string(batches->size()));
   }
-  const std::uint64_t last = std::min(batches->size(), body.next + kMostBatches);
-  for (std::uint64_t bytes = 0; body.end < last && bytes < kBytesOfBatchAnswer; ++body.end)
-    bytes += batches->bytes_of(body.end);
+  const std::optional<std::uint64_t> stated = number_param(request, "every");
+  const std::uint64_t every = stated.value_or(1);
+  if (every < 1 || every > kMostBatches)
+    throw http::HttpError(400, "every must be from 1 to " + std::to_string(kMostBatches));
+  const auto form = number_param(request, "packed").value_or(0) > 0 ? trainer::BatchForm::packed
+                                                                    : trainer::BatchForm::raw;
+  const auto number_at = [skip, every](std::uint64_t place) { return skip + place * every; };
+  RenderedBody body;
+  const std::uint64_t most = std::min((batches->size() - skip - 1) / every + 1, kMostBatches);
+  for (std::uint64_t bytes = 0; body.end < most && bytes < kBytesOfBatchAnswer; ++body.end)
+    bytes += batches->bytes_of(number_at(body.end));
 
-  Json head{{"batches", batches->size()}, {"end", body.end}};
-  if (body.next == 0) {
+  Json head{{"batches", batches->size()}, {"end", number_at(body.end - 1) + 1}};
+  if (stated) head["every"] = every;
+  if (skip == 0) {
     const RenderGate::Slot slot = gate.start(request.remote);
     head.update(batches->outline());
   }
   body.head = json_text(head) + "\n";
-  body.append = [batches, &gate](std::uint64_t number, std::string& out) {
-    gate.count_fragment(batches->append(number, out));
+  body.append = [batches, &gate, number_at, form](std::uint64_t place, std::string& out) {
+    gate.count_fragment(batches->append(number_at(place), form, out));
   };
   http::Response response = http::Response::text("", "application/octet-stream");
   response.headers.emplace_back("Cache-Control", "no-store");

@@ -11,11 +11,13 @@ namespace frag {
 
 inline constexpr char kBatchesPath[] = "/v1/batches";
 
-// An answer ends with the batch that brings it to this size. So a worker can take it at once, and
-// holds no connection while it computes; and its rights are checked again every few steps.
+// An answer ends with the batch that brings it to this size before packing. So a worker can take it
+// at once, and no request lasts while it computes; and its rights are checked again every few
+// steps.
 inline constexpr std::uint64_t kBytesOfBatchAnswer = std::uint64_t{8} << 20;
 
-// The batches from `skip` on. What `source` refers to must outlive the response.
+// The batches from `skip` on: all, or with `every`, each n-th. What `source` refers to must outlive
+// the response.
 http::Response batches_answer(const trainer::BatchSource& source, RenderGate& gate,
                               const http::Request& request);
 

@@ -8,6 +8,7 @@
 #include "libfrag/base/fields.h"
 #include "libfrag/base/text.h"
 #include "libfrag/fetch/store_reader.h"
+#include "libfrag/image/packed_planes.h"
 #include "libfrag/settings/train_keys.h"
 #include "trainer/data/feature_entries.h"
 #include "trainer/data/parcel.h"
@@ -46,6 +47,25 @@ std::uint64_t bytes_of_rows(const InputShape& shape, std::uint64_t rows) {
                                    " at most; use a smaller batch or input");
 }
 
+// `facts` is the batch's line, with its size. `masks` may be empty.
+void append_batch(Json facts, std::string_view levels, std::string_view masks,
+                  std::int64_t channels, int bits, BatchForm form, std::string& out) {
+  if (form == BatchForm::raw) {
+    out.append(json_text(facts)).append("\n").append(levels).append(masks);
+    return;
+  }
+  const std::size_t rows = facts["rows"], edge = facts["edge"];
+  const std::size_t height = facts.value("height", edge);
+  std::string body;
+  const auto pack = [&](std::string_view numbers, std::size_t each, int width) -> Json {
+    const PackedPlanes packed = pack_planes(numbers, {rows, height, edge, each}, width, body);
+    return {{"differences", packed.differences}, {"planes", packed.planes}};
+  };
+  facts["packed"]["levels"] = pack(levels, static_cast<std::size_t>(channels), bits);
+  if (!masks.empty()) facts["packed"]["masks"] = pack(masks, 1, 8);
+  out.append(json_text(facts)).append("\n").append(body);
+}
+
 class TrainingBatches : public TaskBatches {
  public:
   TrainingBatches(const rounds::Lease& lease, InputShape shape, BatchSource source)
@@ -72,7 +92,7 @@ class TrainingBatches : public TaskBatches {
             {"logit_shifts", logit_shifts(settings_.logit_adjustment, counts)}};
   }
 
-  std::size_t append(std::uint64_t number, std::string& out) override {
+  std::size_t append(std::uint64_t number, BatchForm form, std::string& out) override {
     const std::int64_t epoch = static_cast<std::int64_t>(number) / length_.steps_per_epoch;
     const std::int64_t step = static_cast<std::int64_t>(number) % length_.steps_per_epoch;
     if (!pass_ || pass_->number != settings_.first_epoch + epoch) pass_ = plan_.pass(epoch);
@@ -99,13 +119,13 @@ class TrainingBatches : public TaskBatches {
       append_levels(augmenter.changed(rendered, place), augmenter.symmetry(id, place), pixels);
       labels.push_back(catalog.class_of(id).value());
     }
-    out += json_text({{"rows", labels.size()},
-                      {"edge", plan_.shape.edge},
-                      masks.empty() ? Json{"labels", labels} : Json{"masks", true},
-                      {"epoch", epoch},
-                      {"rate", learning_rate_of_step(settings_, epoch, step, pass.list.size())},
-                      {"seed", seed_of_step(settings_, epoch, step)}});
-    out.append("\n").append(pixels).append(masks);
+    append_batch({{"rows", labels.size()},
+                  {"edge", plan_.shape.edge},
+                  masks.empty() ? Json{"labels", labels} : Json{"masks", true},
+                  {"epoch", epoch},
+                  {"rate", learning_rate_of_step(settings_, epoch, step, pass.list.size())},
+                  {"seed", seed_of_step(settings_, epoch, step)}},
+                 pixels, masks, plan_.shape.channels, plan_.shape.bits, form, out);
     return labels.size();
   }
 
@@ -163,11 +183,12 @@ class FeatureBatches : public TaskBatches {
   }
   Json outline() const override { return {{"fragments", size()}}; }
 
-  std::size_t append(std::uint64_t number, std::string& out) override {
+  std::size_t append(std::uint64_t number, BatchForm form, std::string& out) override {
     const InputShape shape = shape_of_row(rows_[number]);
-    const Image pixels = in_shape(render(rows_[number]), shape);
-    out += json_text({{"rows", 1}, {"edge", shape.edge}}) + "\n";
-    append_levels(pixels, 0, out);
+    std::string levels;
+    append_levels(in_shape(render(rows_[number]), shape), 0, levels);
+    append_batch({{"rows", 1}, {"edge", shape.edge}}, levels, {}, shape.channels, shape.bits, form,
+                 out);
     return 1;
   }
 
@@ -217,13 +238,13 @@ class ParcelBatches : public TaskBatches {
   }
   Json outline() const override { return {{"fragments", size()}}; }
 
-  std::size_t append(std::uint64_t number, std::string& out) override {
+  std::size_t append(std::uint64_t number, BatchForm form, std::string& out) override {
     const auto stored = source_.pixels(source_of_parcel(entries_[number], source_.catalog));
     const std::optional<Image>& whole = stored->whole;
     if (!whole) refuse_entry();
     const Image pixels = pixels_of_parcel(entries_[number], *whole);
-    out += json_text({{"rows", 1}, {"edge", pixels.width()}, {"height", pixels.height()}}) + "\n";
-    out += pixels.packed();
+    append_batch({{"rows", 1}, {"edge", pixels.width()}, {"height", pixels.height()}},
+                 pixels.packed(), {}, pixels.channels(), pixels.bits(), form, out);
     return 1;
   }
 

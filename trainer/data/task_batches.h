@@ -33,6 +33,8 @@ struct BatchSource {
   std::function<Image(FragmentId id, const TileView& view)> mask;
 };
 
+enum class BatchForm { raw, packed };
+
 class TaskBatches {
  public:
   virtual ~TaskBatches() = default;
@@ -44,7 +46,7 @@ class TaskBatches {
   virtual Json outline() const = 0;
   // Appends a line of JSON and the pixels, and returns the number of fragments or views. Errors as
   // BatchSource::pixels.
-  virtual std::size_t append(std::uint64_t number, std::string& out) = 0;
+  virtual std::size_t append(std::uint64_t number, BatchForm form, std::string& out) = 0;
 };
 
 // `request` is {"lease": ..., "input": ...}, from any sender. Errc::bad_input if it is malformed,
