@@ -8,5 +8,9 @@ frag_script_test("a pip worker trains as fragtrain does" PRELOADED SCRIPT parity
 frag_script_test("a pip worker tells the faults of its machine from those of a job"
   PRELOADED SCRIPT faults_test.py)
 frag_script_test("invitations work behind a department's proxy" PRELOADED SCRIPT proxy_test.py)
+frag_script_test("a pip worker gets its batches packed, without loss"
+  PRELOADED SCRIPT batches_test.py)
+frag_script_test("both kinds of worker outlast the same faults of connections"
+  PRELOADED SCRIPT connections_test.py)
 frag_script_test("a pip worker is a good guest" SCRIPT guest_test.py)
 frag_script_test("a pip worker joins a grid, and outlasts kills" PRELOADED SCRIPT grid_test.py)

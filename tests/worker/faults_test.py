@@ -20,6 +20,7 @@ FAULTS = {
     "numpy": ("Numpy is not available; install the worker again", False, 7),
     "numpy in a task": (OF_MACHINE, True, 1),
     "job": (OF_OTHERS, True, 1),
+    "job crashes": (OF_OTHERS, True, 1),
     "gpu that is named, and too small": (OF_OTHERS, True, 1),
 }
 
@@ -40,6 +41,9 @@ def check_blame():
         with PipWorker(f"bad{number}", options, PATH) as worker:
             assert worker.says(words).process.wait() == status, fault
             assert ("joined" in worker.log.read_text()) == joins, fault
+            if "crashes" in fault:
+                failures = {one["name"]: one["failure"] for one in ask("/v1/status")["workers"]}
+                assert "ended with status 11" in failures[f"bad{number}"], failures
 
 
 def check_recovery():

@@ -9,6 +9,7 @@ import datetime
 import json
 import os
 import plistlib
+import re
 import shutil
 import subprocess
 import sys
@@ -19,13 +20,14 @@ from unittest import mock
 import psutil
 from fragworker import login, machine
 from fragworker.courtesy import Courtesy, Times
-from fragworker.errors import CrowdedError
+from fragworker.errors import CrowdedError, UnavailableError
 from fragworker.guest import Guest
 from fragworker.options import DAYS, Hours, parse_options
-from fragworker.web import Invitation, Server, read_invitation
+from fragworker.web import Invitation, Server, forget_proxies, read_invitation
 from ports import free_port
 from services import until
 from standing_grid import StandingGrid, ask
+from web_proxy import Proxy
 
 RULES = json.loads(Path(__file__).with_name("guest_rules.json").read_text())
 NOT_TODAY = DAYS[(datetime.date.today().weekday() + 3) % 7]
@@ -139,6 +141,30 @@ def check_invitations():
         assert said in fragworker(line, status), change
 
 
+def check_web_proxy(grid):
+    """Its tunnel stays open. Without TLS, the proxy gets the whole address."""
+    tls = read_invitation(Path("anna.json")).aggregator
+    port = int(re.findall(r"http://127.0.0.1:(\d+)", grid.aggregator.log.read_text())[-1])
+    places = {f"127.0.0.1:{one}": one for one in (grid.tls_port, port)}
+    proxy = Proxy(places, login="Basic YW5uYTphQGI=")
+
+    def with_login(login):
+        forget_proxies()
+        url = proxy.url.replace("//", f"//{login}")
+        return mock.patch.dict(os.environ, http_proxy=url, https_proxy=url, no_proxy="")
+
+    with with_login("anna:a%40b@"):
+        assert [tls.ask("GET", "/v1/grid").status for _ in range(3)] == [200] * 3
+        assert Server(f"http://127.0.0.1:{port}").ask("GET", "/healthz").status == 200
+        assert proxy.asked == list(places)
+    with with_login(""):
+        try:
+            raise AssertionError(tls.ask("GET", "/v1/grid"))
+        except UnavailableError as error:
+            assert "through the proxy" in str(error) and "407" in str(error), error
+    forget_proxies()
+
+
 def check_leaving(grid):
     with PipWorker("modest", "--invitation desks.json --memory 50MB") as worker:
         worker.says("but --memory is 47 MiB")
@@ -239,6 +265,7 @@ def main():
         check_options()
         check_tokens_of_mirrors()
         check_invitations()
+        check_web_proxy(grid)
         check_leaving(grid)
         check_priority()
         check_battery()

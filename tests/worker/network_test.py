@@ -5,23 +5,30 @@ import pip_workers  # noqa: F401, I001
 
 import contextlib
 import copy
+import hashlib
 import io
 import json
+import os
 import random
 import resource
+import tempfile
 import time
+import zlib
+from pathlib import Path
 from unittest import mock
 
 import numpy as np
 import psutil
 import torch
-from fragworker import devices, rehearsal
+from fragworker import bits, devices, public_tensors, rehearsal
 from fragworker.batches import Batch, read_batch
-from fragworker.errors import BadInputError, RefusedError
+from fragworker.errors import BadInputError, GoneError, RefusedError
 from fragworker.features import compute_features
 from fragworker.network import Network
 from fragworker.operators import OPERATORS
-from fragworker.weights import Weights, fetch_weights, write_result
+from fragworker.training import Rounder
+from fragworker.versions import Versions
+from fragworker.weights import Weights, write_result
 from torch import nn
 
 CPU, MEMORY, MUCH = torch.device("cpu"), 1 << 30, 1 << 20
@@ -137,7 +144,15 @@ def check_damaged_bytes():
     file = weights_of({"a": torch.ones(2, 3), "n": torch.tensor(7)}).file
     frame = json.dumps({"rows": 2, "edge": 3}).encode() + b"\n" + bytes(range(36))
     shape = {"bits": 16, "channels": 1}
-    assert read_batch(io.BytesIO(frame), shape).levels[0, 0, 1, 0] == 0x0302
+    planes = [zlib.compress(bytes([byte] * 18)) for byte in (255, 0)]
+    packing = {"levels": {"differences": [1, 2], "planes": list(map(len, planes))}}
+    packed = json.dumps({"rows": 2, "edge": 3, "packed": packing}).encode()
+    packed += b"\n" + b"".join(planes)
+
+    def levels_of(content):
+        return read_batch(io.BytesIO(content), shape, lambda _: None).levels
+
+    assert levels_of(frame)[0, 0, 1, 0] == 0x0302 and levels_of(packed)[1, 2, 1, 0] == 6 * 255
 
     def damaged(whole):
         place, digits = draw.randrange(len(whole)), draw.choice([b"", b"-", b"9" * 12, b'"', b"0"])
@@ -147,30 +162,117 @@ def check_damaged_bytes():
         with contextlib.suppress(BadInputError):
             weights = Weights(damaged(file))
             assert sum(weights.tensor(name).numel() for name in weights.kinds) == 7
-        with contextlib.suppress(ValueError, LookupError, ConnectionError):
-            assert read_batch(io.BytesIO(damaged(frame)), shape).levels.nbytes == 36
+        for whole in frame, packed:
+            with contextlib.suppress(ValueError, LookupError, ConnectionError, zlib.error):
+                assert levels_of(damaged(whole)).nbytes == 36
+
+
+def fetched(versions, wanted, steps=None, **keys):
+    """The bytes that it takes. Without `steps`, the aggregator no longer keeps them."""
+    sizes = []
+
+    def read_weights(into, spans, since=None):
+        if since is not None and not steps:
+            raise GoneError("planted")
+        for first, end in spans:
+            into[first:end] = (wanted.file if since is None else steps)[first:end]
+            sizes.append(end - first)
+
+    source = mock.Mock(read_weights=read_weights, size_of_weights=lambda: len(wanted.file))
+    lease = {"job": 1, "round": 1, "weights": 0, "weights_digest": wanted.digest} | keys
+    assert versions.fetch(lease, source).file == wanted.file
+    return sum(sizes)
 
 
 def check_fetching():
-    def fetched(wanted, earlier, digest=None, memory=MEMORY):
-        sizes = []
-
-        def read(first, into):
-            into[:] = wanted.file[first : first + len(into)]
-            sizes.append(len(into))
-            return len(wanted.file)
-
-        assert fetch_weights(read, digest or wanted.digest, earlier, memory).file == wanted.file
-        return sum(sizes)
-
     first, second, other = (
-        weights_of({"a": torch.full([2], a), "b": torch.full([1000], b)}, b="fixed")
+        weights_of({"a": torch.full([20_000], a), "b": torch.full([20_000], b)}, b="fixed")
         for a, b in [(1.0, 1.0), (2.0, 1.0), (2.0, 2.0)]
     )
-    assert fetched(first, first) == 0
-    assert fetched(second, first) + 4000 == fetched(other, first) == fetched(first, None)
-    assert "digest" in refusal(fetched, first, None, second.digest, kind=BadInputError)
-    assert "--memory" in refusal(fetched, first, None, None, 1000)
+    held, size = Versions(MEMORY), len(first.file)
+    assert [fetched(held, one) for one in (first, first, second)] == [size, 0, size - 80_000]
+    assert [fetched(held, first, job=2), fetched(held, other)] == [size - 80_000, size]
+    with contextlib.suppress(BadInputError):
+        raise AssertionError(fetched(held, first, weights_digest=second.digest))
+    assert "--memory" in refusal(fetched, Versions(1000), first)
+
+
+def check_bits():
+    """One block by hand, in the order of docs/reference/rounds.md."""
+    x = np.array([-3, -1, 0, 3, 1], np.float32)
+    for width, start, values in [
+        (1, b"\x4d\x40\x1c", 3.203125 * np.array([-0.5, -0.5, 0.5, 0.5, 0.5])),
+        (2, b"\x00\x40\xe4\x02", [-3, -1, 1, 3, 1]),
+    ]:
+        blocks = bits.encode(x, width)
+        assert blocks.tobytes() == start.ljust(2 + 8 * width, b"\0"), blocks
+        assert np.array_equal(bits.decode(blocks, 5, width), values)
+        assert not bits.decode(bits.encode(x * 1e-35, width), 5, width).any()
+        for odd in np.array([0x7F800000, 0x7FFFFFFF, 0xFFFFFFFF], np.uint32).view(np.float32):
+            assert not np.isfinite(bits.decode(bits.encode(x + odd, width), 5, width)).any()
+
+
+def check_rest():
+    """What one bit leaves out is sent later, unless its result did not count."""
+    change = torch.randn(1030, generator=torch.Generator().manual_seed(1))
+    start, rounder = weights_of({"a": change}, a="parameter"), Rounder()
+
+    def sent(task, accepted):
+        lease = {"task": task, "accepted": accepted, "compression": {"wire": "bits", "bits": 1}}
+        return rounder.rounded(lease, start, {"a": change.clone()})["sparse.bits"].numpy()
+
+    rest = change.numpy() - bits.decode(sent("first", ""), 1030, 1)
+    for task in "late", "second":
+        assert np.array_equal(sent(task, "first"), bits.encode(change.numpy() + rest, 1))
+
+
+def check_steps():
+    def version(level):
+        tensors = {"a": torch.full([1024], level), "b": torch.full([1], level)}
+        return weights_of(tensors, a="parameter", b="parameter")
+
+    def step(level):
+        """It subtracts 1."""
+        return 16 * (b"\x00\x40" + 8 * b"\xff") + np.float32(level).tobytes()
+
+    def fetched_after(count, steps, job=1):
+        fetched(held := Versions(MEMORY), version(100.0))
+        keys = {"step_bytes": 164, "compression": {"wire": "bits", "bits": 1}}
+        return fetched(held, version(100.0 - count), steps, weights=count, job=job, **keys)
+
+    size, right = len(version(0.0).file), step(99) + step(98)
+    assert fetched_after(2, right) == 328
+    assert fetched_after(2, step(99) + step(7)) == 328 + size
+    assert fetched_after(2, None) == fetched_after(2, right, 2) == fetched_after(50, right) == size
+
+
+def check_public_tensors():
+    """The owner also lists a tensor under a wrong digest, and one under a path."""
+    tensors = {name: torch.full([30_000], float(at)) for at, name in enumerate("abcde")}
+    digests = {name: hashlib.sha256(one.numpy()).hexdigest() for name, one in tensors.items()}
+    listed = {"b": digests["b"], "c": digests["c"], "d": 64 * "0", "e": "../other"}
+    file = weights_of(tensors, c="fixed").file
+    end = 8 + int.from_bytes(file[:8], "little")
+    header = json.loads(file[8:end])
+    header["__metadata__"]["frag.public"] = json.dumps(listed)
+    text = json.dumps(header).encode().ljust(1 << 17)
+    weights = Weights(bytearray(len(text).to_bytes(8, "little") + text + file[end:]))
+
+    def saved(**keys):
+        return (len(weights.file) - fetched(Versions(MEMORY), weights, **keys)) / 120_000
+
+    with tempfile.TemporaryDirectory() as home, mock.patch.dict(os.environ, XDG_CACHE_HOME=home):
+        folder = Path(home, "libfrag/public-tensors")
+        assert [saved(round=2), saved(), saved(), saved(round=2)] == [0, 1, 2, 1]
+        assert {one.name for one in folder.iterdir()} == {digests["b"], digests["c"]}
+        (folder / digests["b"]).write_bytes(bytes(120_000))
+        assert [saved(), saved()] == [1, 2]
+        os.utime(folder / digests["c"], (0, 0))
+        with mock.patch.object(public_tensors, "MOST_BYTES", 250_000):
+            public_tensors.keep({digests["a"]: memoryview(bytes(120_000))})
+        assert {one.name for one in folder.iterdir()} == {digests["a"], digests["b"]}
+        os.environ["XDG_CACHE_HOME"] = str(folder / digests["a"])  # no folder
+        assert [saved(), saved()] == [0, 0]
 
 
 def check_order_of_features():
@@ -191,4 +293,8 @@ if __name__ == "__main__":
     check_changed_calls()
     check_damaged_bytes()
     check_fetching()
+    check_bits()
+    check_rest()
+    check_steps()
+    check_public_tensors()
     check_order_of_features()

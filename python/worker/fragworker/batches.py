@@ -3,25 +3,30 @@
 
 import contextlib
 import http.client
+import itertools
 import json
 import queue
 import threading
 import time
+import zlib
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Any
 
 import numpy as np
 import numpy.typing as npt
 import torch
 
-from .aggregator import Task, persist
 from .errors import BadInputError, RefusedError, UnavailableError, WithdrawnError, WorkerError
+from .task import Task
 from .web import Answer, Invitation, Json, Server, fill
 
 LARGEST_BATCH = 64 << 20  # bytes, as for a mirror
 LARGEST_ANSWER = LARGEST_BATCH + (8 << 20)
 LONGEST_LINE = 4 << 20
-AHEAD = 16 << 20  # no further answer is requested while this many bytes wait
+LANES = 4  # connections, since one is slow on a link that loses packets
+AHEAD = 16 << 20  # no further answer is requested while this many bytes wait in all lanes
 
 
 @dataclass(frozen=True)
@@ -77,79 +82,111 @@ class Mirrors:
             self.withdrawn = self.withdrawn.union(*marks)
 
 
+@dataclass
+class _Lane:
+    """Every so many batches of a task. Only its own thread changes `next` and `bytes_read`."""
+
+    next: int
+    arrived: queue.SimpleQueue[Batch | Exception] = field(default_factory=queue.SimpleQueue)
+    bytes_read: int = 0
+    bytes_taken: int = 0
+
+
 class Batches:
-    """Waits for the first batch, and so for `outline`. Its thread ends with the task."""
+    """`outline` is known from the first batch on. Its threads start at once, and end with the task.
+
+    The first answer tells the number of batches, and whether the mirror can deal them into lanes.
+    """
 
     def __init__(self, task: Task, mirrors: Mirrors, before_step: Callable[[], None]) -> None:
         self.outline: Json = {}
         self._before_step = before_step
-        self._task, self._known, self._mirrors = task, mirrors, mirrors.of(task.lease)
-        self._queue: queue.SimpleQueue[Batch | Exception | None] = queue.SimpleQueue()
-        self._next = self._bytes_read = 0  # only the thread changes these
-        self._bytes_taken = 0
-        threading.Thread(target=self._read_all, daemon=True).start()
-        self._batch = self._take()
+        self._task, self._known = task, mirrors
+        self._mirrors: list[Server] = []
+        self._lanes, self._every = [_Lane(number) for number in range(LANES)], LANES
+        self._first: Batch | None = None
+        self._start(self._lanes[0])
+
+    def await_first(self) -> None:
+        self._first = self._first or self._take(0)
 
     def __iter__(self) -> Iterator[Batch]:
-        while self._batch:
-            self._bytes_taken += self._batch.levels.nbytes
+        self.await_first()
+        for number in range(self.outline["batches"]):
+            batch, self._first = self._first or self._take(number), None
             self._before_step()
-            yield self._batch
-            self._batch = self._take()
+            self._task.count("steps")
+            yield batch
 
-    def _take(self) -> Batch | None:
-        if isinstance(item := self._queue.get(), Exception):
-            raise item
-        self._task.expect_wanted()
-        return item
+    def _take(self, number: int) -> Batch:
+        lane = self._lanes[number % self._every]
+        with self._task.waiting_for("download"):
+            if isinstance(batch := lane.arrived.get(), Exception):
+                raise batch
+        lane.bytes_taken += batch.levels.nbytes
+        return batch
 
-    def _read_all(self) -> None:
+    def _start(self, lane: _Lane) -> None:
+        threading.Thread(target=self._read_all, args=(lane,), daemon=True).start()
+
+    def _read_all(self, lane: _Lane) -> None:
         try:
-            while self._next < self.outline.get("batches", 1):
+            self._mirrors = self._mirrors or self._known.of(self._task.lease)
+            while lane.next < self.outline.get("batches", 1):
                 self._task.expect_wanted()
-                if self._bytes_read - self._bytes_taken < AHEAD:
-                    persist(self._read_from_any, self._task.note_trouble)
+                if lane.bytes_read - lane.bytes_taken < AHEAD / self._every:
+                    self._task.persist(partial(self._read_from_any, lane))
                 else:
                     time.sleep(0.02)
-            self._queue.put(None)
         except Exception as error:  # the thread that computes raises it
-            self._queue.put(error)
+            lane.arrived.put(error)
 
-    def _read_from_any(self) -> None:
+    def _read_from_any(self, lane: _Lane) -> None:
         errors = []
         for mirror in self._mirrors:
+            if lane.next >= self.outline.get("batches", 1):  # only the end of an answer was lost
+                return
             try:
-                self._read_answer(mirror)
-            except WorkerError as error:
+                self._read_answer(mirror, lane)
+            except (WithdrawnError, UnavailableError, BadInputError, RefusedError) as error:
                 errors.append(error)
                 if isinstance(error, WithdrawnError):  # a stale copy must then refuse too
                     self._known.look(mirror.briefly(), self._task.lease["dataset"])
-                continue
-            self._mirrors = [mirror, *(other for other in self._mirrors if other != mirror)]
-            self._task.trouble = ""
-            return
+                self._mirrors = [*(other for other in self._mirrors if other != mirror), mirror]
+            else:
+                return
         order = WithdrawnError, UnavailableError, BadInputError, RefusedError
         raise min(errors, key=lambda one: order.index(type(one)))
 
-    def _read_answer(self, mirror: Server) -> None:
-        request = {"lease": self._task.lease, "input": self._task.calls["input"]}
-        path = f"/v1/batches?dataset={self._task.lease['dataset']}&skip={self._next}"
-        withdrawn = sorted(self._known.withdrawn)
-        with mirror.open("POST", path, {**request, "withdrawn": withdrawn}) as response:
+    def _read_answer(self, mirror: Server, lane: _Lane) -> None:
+        lease, shape = self._task.lease, self._task.calls["input"]
+        request = {"lease": lease, "input": shape, "withdrawn": sorted(self._known.withdrawn)}
+        path = f"/v1/batches?dataset={lease['dataset']}&skip={lane.next}&every={self._every}"
+        count = partial(self._task.count, "download_bytes")
+        with mirror.open("POST", f"{path}&packed=1", request) as response:
             if response.status != 200:
                 raise self._refusal(Answer.read(mirror.address, response))
             try:
-                head, before = _read_line(response), self._bytes_read
-                if self._next == 0:
-                    self.outline = head
-                if not self._next < head["end"] <= head["batches"] == self.outline["batches"]:
+                head, before = _read_line(response), lane.bytes_read
+                if not lane.next < head["end"] <= head["batches"]:
                     raise ValueError("their number is wrong")
-                while self._next < head["end"] and self._bytes_read - before < LARGEST_ANSWER:
-                    batch = read_batch(response, request["input"])
-                    self._next += 1
-                    self._bytes_read += batch.levels.nbytes
-                    self._queue.put(batch)
-            except (ValueError, LookupError, TypeError, RecursionError) as error:
+                every = self._every if "every" in head else 1  # before 0.7, a mirror sends all
+                if not self.outline:
+                    self._every, self.outline = every, head
+                    for other in self._lanes[1 : min(every, head["batches"])]:
+                        self._start(other)
+                if head["batches"] != self.outline["batches"]:
+                    raise ValueError("their number has changed")
+                for number in range(lane.next, head["end"], every):
+                    if lane.bytes_read - before >= LARGEST_ANSWER:
+                        return
+                    batch = read_batch(response, shape, count)
+                    if number == lane.next:
+                        lane.next += self._every
+                        lane.bytes_read += batch.levels.nbytes
+                        lane.arrived.put(batch)
+                response.read(1)  # it frees the connection
+            except (ValueError, LookupError, TypeError, RecursionError, zlib.error) as error:
                 raise BadInputError(f"{mirror.address} sends malformed batches: {error}") from error
 
     def _refusal(self, answer: Answer) -> WorkerError:
@@ -174,20 +211,43 @@ def _read_line(response: http.client.HTTPResponse) -> Json:
     return dict(json.loads(line))
 
 
-def read_batch(response: http.client.HTTPResponse, shape: Json) -> Batch:
+def read_batch(
+    response: http.client.HTTPResponse, shape: Json, on_progress: Callable[[int], None]
+) -> Batch:
+    def read(size: int) -> bytearray:
+        if not 0 < size <= LARGEST_ANSWER:
+            raise ValueError(f"a part of one has {size} bytes")
+        fill(memoryview(content := bytearray(size)), response, on_progress)
+        return content
+
+    def array(key: str, channels: int, width: int) -> npt.NDArray[Any]:
+        """[rows, height, edge, channels], of numbers with `width` bytes."""
+        places = rows * height * edge
+        if not 0 < (size := places * channels * width) <= LARGEST_BATCH:
+            raise ValueError(f"one has {size} bytes")
+        if "packed" not in facts:
+            return np.frombuffer(read(size), f"<u{width}").reshape(rows, height, edge, channels)
+        packing, planes = facts["packed"][key], np.empty((places, channels * width), np.uint8)
+        for plane, length in zip(planes.T, packing["planes"], strict=True):
+            inflated = zlib.decompressobj().decompress(read(length), places + 1)
+            plane[:] = np.frombuffer(inflated, np.uint8).reshape(places)
+        if not set(packing["differences"]) <= {1, 2, 3}:
+            raise ValueError("one has differences along an unknown axis")
+        numbers = planes.view(f"<u{width}").reshape(rows, height, edge, channels)
+        for axis in set(packing["differences"]):
+            if axis == 2:
+                numbers.cumsum(axis, numbers.dtype, numbers)
+            else:  # many times as fast as cumsum()
+                for earlier, later in itertools.pairwise(np.moveaxis(numbers, axis, 0)):
+                    later += earlier  # noqa: PLW2901
+        return numbers
+
     facts = _read_line(response)
-    rows, edge, width = int(facts["rows"]), int(facts["edge"]), {8: 1, 16: 2}[shape["bits"]]
+    rows, edge = int(facts["rows"]), int(facts["edge"])
     height = int(facts.get("height", edge))
-    size = rows * height * edge * int(shape["channels"]) * width
-    if not 0 < size <= LARGEST_BATCH:
-        raise ValueError(f"one has {size} bytes")
-    content = bytearray(size)
-    fill(memoryview(content), response)
-    levels = np.frombuffer(content, f"<u{width}").reshape(rows, height, edge, -1)
+    levels = array("levels", int(shape["channels"]), {8: 1, 16: 2}[shape["bits"]])
     if "window" not in shape:
         return Batch(facts, levels)
     if not facts.get("masks"):
         raise ValueError("they have no masks, which need fragd 0.6 or later")
-    masks = bytearray(rows * edge * edge)
-    fill(memoryview(masks), response)
-    return Batch(facts, levels, np.frombuffer(masks, np.uint8).reshape(rows, edge, edge))
+    return Batch(facts, levels, array("masks", 1, 1)[..., 0])

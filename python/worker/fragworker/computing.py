@@ -13,6 +13,7 @@ import os
 import signal
 import threading
 from dataclasses import replace
+from functools import partial
 from multiprocessing.connection import Connection
 from typing import TYPE_CHECKING
 
@@ -90,6 +91,7 @@ def compute(options: Options, pipe: Connection, *, avoids_gpu: bool) -> None:
         threading.Thread(target=parent.obey, daemon=True).start()
         worker = parent.worker = _join(options, parent, avoids_gpu=avoids_gpu)
         parent.tell("device", worker.device_name)
+        worker.on_claim = partial(parent.tell, "claim")
         if options.priority == "idle":
             worker.before_step = Courtesy(worker.threads).step_aside
         worker.serve()

@@ -46,5 +46,9 @@ class UnwantedError(WorkerError):
     """The task's result can no longer count, so the worker asks for the next."""
 
 
+class GoneError(UnwantedError):
+    """The aggregator no longer keeps these weights or steps."""
+
+
 class WithdrawnError(WorkerError):
     """The job's dataset holds images that were withdrawn."""

@@ -10,11 +10,12 @@ from collections.abc import Callable
 from multiprocessing.connection import Connection
 
 from . import machine
-from .aggregator import LONGEST_REASON
+from .aggregator import Claim
 from .computing import compute
 from .courtesy import CROWDED, Courtesy
 from .errors import MachineError, RefusedError, WorkerError
 from .options import Options
+from .task import LONGEST_REASON
 
 log = logging.getLogger(__name__)
 
@@ -32,6 +33,7 @@ class Guest:
         self._device = ""
         self._avoids_gpu = False  # until the job ends
         self._crowded: Courtesy | None = None  # until the processors are free again
+        self._claim: Claim | None = None  # of the process that computes
         self._invitation = options.read_invitation()
 
     def stay(self) -> None:
@@ -54,12 +56,15 @@ class Guest:
                 if time.monotonic() - began > 2 * LAST_RETRY:
                     pause = FIRST_RETRY
                 log.info("%s; trying again in %d s", error, pause)
-                had_gpu = self._device and not self._device.startswith("cpu")
-                if isinstance(error, MachineError) and had_gpu and self._options.device == "auto":
+                if isinstance(error, MachineError) and self._can_fall_back():
                     log.info("the processor replaces the GPU until this job ends")
                     self._avoids_gpu, self._device = True, "cpu"
                 self._stay_away(str(error), retry_at=time.monotonic() + pause)
                 pause = min(2 * pause, LAST_RETRY)
+
+    def _can_fall_back(self) -> bool:
+        has_gpu = bool(self._device) and not self._device.startswith("cpu")
+        return has_gpu and self._options.device == "auto"
 
     def _objection(self) -> str:
         if not self._options.hours.include(datetime.datetime.now()):
@@ -104,7 +109,7 @@ class Guest:
         process = context.Process(target=compute, args=(self._options, its_end), kwargs=choice)
         process.start()
         its_end.close()
-        failure = None
+        failure = self._claim = None
         try:
             why = self._watch(pipe, process.pid or 0)
         except WorkerError as error:
@@ -120,8 +125,12 @@ class Guest:
         if why:
             log.info("leaving for now, since %s", why)
         elif process.exitcode:
-            status = process.exitcode
-            raise MachineError(f"the process that computes has ended with status {status}")
+            # As for a lack of memory in Worker.is_to_blame(), or the job would block the queue.
+            kind = WorkerError if self._claim and not self._can_fall_back() else MachineError
+            crash = kind(f"the process that computes has ended with status {process.exitcode}")
+            if self._claim:
+                self._claim.give_up(crash)
+            raise crash
         return not why
 
     def _watch(self, pipe: Connection, pid: int) -> str:
@@ -140,6 +149,8 @@ class Guest:
                 log.info("%s", content)
             elif kind == "device":
                 self._device = content
+            elif kind == "claim":
+                self._claim = content
             elif kind == "crowded":
                 self._crowded = Courtesy(int(content))
                 return CROWDED

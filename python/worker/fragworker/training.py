@@ -8,11 +8,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Protocol
 
+import numpy as np
 import torch
 from torch import Tensor
 from torch.nn import functional
 
-from . import optimisers
+from . import bits, optimisers
 from .batches import Batch
 from .errors import BadInputError
 from .network import Network
@@ -31,6 +32,7 @@ ABILITIES = [
     *(f"local.optimizer={name}" for name in optimisers.NAMES),
     "masks.cutmix",
     "wire=fp32",
+    "wire=bits",
 ]
 
 DIVERGED_LOSS = 1e300  # tells the aggregator that the training has diverged
@@ -101,6 +103,28 @@ class Trainer:
             "loss": epoch.loss / epoch.rows,
             "accuracy": epoch.correct / epoch.rows,
         }
+
+
+class Rounder:
+    """Rounds changes to bits. With one bit, it adds what it has not sent to the next change."""
+
+    def __init__(self) -> None:
+        self._rests: dict[str, dict[str, bits.Floats]] = {}  # after the tasks with these names
+
+    def rounded(self, lease: Json, start: Weights, change: dict[str, Tensor]) -> dict[str, Tensor]:
+        """The tensors of the result."""
+        names = [name for name in start.kinds if start.is_rounded(name)]
+        if lease["compression"]["wire"] != "bits" or not names:
+            return change
+        width, blocks, rest = lease["compression"]["bits"], [], {}
+        earlier = self._rests.get(lease["accepted"], {})
+        for name in names:
+            numbers = change.pop(name).numpy().ravel() + earlier.get(name, 0)
+            blocks.append(bits.encode(numbers, width))
+            if width == 1:
+                rest[name] = numbers - bits.decode(blocks[-1], numbers.size, width)
+        self._rests = {lease["accepted"]: earlier, lease["task"]: rest}
+        return change | {"sparse.bits": torch.from_numpy(np.concatenate(blocks))}
 
 
 def _step(
@@ -185,10 +209,9 @@ def _loss_of_pixels(
 
 def _change(network: Network, start: Weights) -> dict[str, Tensor]:
     change = {}
-    for name, kind in start.kinds.items():
-        if kind != "fixed":
-            now = network.tensors[name].detach().cpu()
-            change[name] = start.tensor(name).sub_(now) if kind == "parameter" else now
+    for name in start.changing():
+        now = network.tensors[name].detach().cpu()
+        change[name] = start.tensor(name).sub_(now) if start.kinds[name] == "parameter" else now
     return change
 
 

@@ -9,45 +9,63 @@ import importlib.metadata
 import json
 import re
 import ssl
-import urllib.error
 import urllib.parse
-import urllib.request
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import cache
 from pathlib import Path
 from typing import Any
 
+from .connections import Route
 from .errors import BadInputError, RefusedError, UnavailableError
 
 Json = dict[str, Any]
 
 LONGEST_JSON = 32 << 20
 LONGEST_INVITATION = 1 << 17
+STRIDE = 16 << 10  # bytes between two signs of progress
+BROKEN = ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError
 
 
 @cache
-def _opener(certificate: str) -> urllib.request.OpenerDirector:
-    """It uses the system's proxy, and follows no redirection, which would take the token along."""
+def _trust(certificate: str) -> ssl.SSLContext:
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     if certificate:
         context.load_verify_locations(cadata=certificate)
     else:
         context.load_default_certs()
-    opener = urllib.request.OpenerDirector()
+    return context
+
+
+@cache
+def _route(scheme: str, host: str, certificate: str) -> Route:
+    route = Route(scheme, host, _trust(certificate))
     with contextlib.suppress(importlib.metadata.PackageNotFoundError):  # it runs from the sources
-        version = importlib.metadata.version("libfrag-worker")
-        opener.addheaders = [("User-Agent", f"libfrag/{version}")]
-    opener.add_handler(urllib.request.ProxyHandler())
-    opener.add_handler(urllib.request.HTTPHandler())
-    opener.add_handler(urllib.request.HTTPSHandler(context=context))
-    opener.add_handler(urllib.request.UnknownHandler())
-    return opener
+        route.headers["User-Agent"] = f"libfrag/{importlib.metadata.version('libfrag-worker')}"
+    return route
 
 
 def forget_proxies() -> None:
     """Call it after a change of the environment."""
-    _opener.cache_clear()
+    _trust.cache_clear()
+    _route.cache_clear()
+
+
+@dataclass(frozen=True)
+class Upload:
+    """A large body. `on_progress` gets the number of further bytes, and may raise."""
+
+    content: memoryview
+    on_progress: Callable[[int], None]
+
+    def __len__(self) -> int:
+        return len(self.content)
+
+    def __iter__(self) -> Iterator[memoryview]:
+        for first in range(0, len(self), STRIDE):
+            stride = self.content[first : first + STRIDE]
+            self.on_progress(len(stride))
+            yield stride
 
 
 @dataclass(frozen=True)
@@ -60,7 +78,9 @@ class Answer:
     @staticmethod
     def read(address: str, response: http.client.HTTPResponse) -> Answer:
         body = response.read(LONGEST_JSON)
-        if response.length and len(body) < LONGEST_JSON:
+        # Headers that break off look like those of an empty answer that states no length.
+        is_cut = response.status < 300 and response.length is None and not body
+        if is_cut or (response.length and len(body) < LONGEST_JSON):
             raise http.client.IncompleteRead(body)
         try:
             parsed = json.loads(body)
@@ -88,42 +108,68 @@ class Server:
     address: str  # http:// or https://, without a slash at the end
     token: str = field(default="", repr=False)
     certificate: str = ""  # in PEM, the only one to trust; empty: those of the system
-    timeout: float = 120  # seconds without a byte
+    timeout: float = 30  # seconds without a byte
 
     @contextlib.contextmanager
     def open(
         self,
         method: str,
         path: str,
-        body: Json | bytes | None = None,
+        body: Json | bytes | Upload | None = None,
         headers: dict[str, str] | None = None,
     ) -> Iterator[http.client.HTTPResponse]:
-        """The response, whatever its status. UnavailableError if the connection fails."""
+        """The response, whatever its status. UnavailableError if the connection fails.
+
+        It follows no redirection, which would take the token along. The connection serves further
+        requests if the response is read to its end.
+        """
+        url = urllib.parse.urlsplit(self.address)
+        route = _route(url.scheme, url.netloc, self.certificate)
         data = json.dumps(body).encode() if isinstance(body, dict) else body
-        request = urllib.request.Request(self.address + path, data, headers or {}, method=method)
-        kind = "octet-stream" if isinstance(body, bytes) else "json"
-        request.add_header("Content-Type", f"application/{kind}")
+        kind = "octet-stream" if isinstance(body, (bytes, Upload)) else "json"
+        headers = {**route.headers, "Content-Type": f"application/{kind}", **(headers or {})}
+        if data is not None:
+            headers["Content-Length"] = str(len(data))
         if self.token:
-            request.add_header("Authorization", f"Bearer {self.token}")
+            headers["Authorization"] = f"Bearer {self.token}"
+
+        def exchange(connection: http.client.HTTPConnection) -> http.client.HTTPResponse:
+            closing.callback(connection.close)
+            connection.sock.settimeout(self.timeout)
+            with contextlib.suppress(*BROKEN):  # it may have answered before the body's end
+                connection.request(method, route.prefix + url.path + path, data, headers)
+            return closing.enter_context(connection.getresponse())
+
         try:
-            with _opener(self.certificate).open(request, timeout=self.timeout) as response:
+            with contextlib.ExitStack() as closing:
+                response = None
+                if connection := route.take():
+                    # The server may just have closed it. An upload must ask what has arrived.
+                    with contextlib.suppress(*(() if isinstance(body, Upload) else BROKEN)):
+                        response = exchange(connection)
+                if not (connection and response):
+                    closing.close()
+                    response = exchange(connection := route.connect())
                 yield response
+                if response.isclosed() and connection.sock:
+                    closing.pop_all()
+                    route.keep(connection)
         except (OSError, http.client.HTTPException) as error:
-            cause = error.reason if isinstance(error, urllib.error.URLError) else error
-            if isinstance(cause, ssl.SSLCertVerificationError):
+            if isinstance(error, ssl.SSLCertVerificationError):
                 raise RefusedError(
                     f"{self.address} shows a certificate that this worker does not trust "
-                    f"({cause.verify_message}); ask its operator for a new invitation"
+                    f"({error.verify_message}); ask its operator for a new invitation"
                 ) from error
-            is_proxied = request.host != urllib.parse.urlsplit(self.address).netloc
-            way = f" through the proxy {request.host} (see NO_PROXY)" if is_proxied else ""
-            raise UnavailableError(f"{self.address} does not answer{way}: {cause}") from error
+            if isinstance(error, TimeoutError):  # after a change of address, all are silent
+                route.close_resting()
+            way = f" through the proxy {route.proxy} (see NO_PROXY)" if route.proxy else ""
+            raise UnavailableError(f"{self.address} does not answer{way}: {error}") from error
 
     def ask(
         self,
         method: str,
         path: str,
-        body: Json | bytes | None = None,
+        body: Json | bytes | Upload | None = None,
         headers: dict[str, str] | None = None,
     ) -> Answer:
         with self.open(method, path, body, headers) as response:
@@ -133,12 +179,17 @@ class Server:
         return replace(self, timeout=3)
 
 
-def fill(buffer: memoryview, response: http.client.HTTPResponse) -> None:
+def fill(
+    buffer: memoryview, response: http.client.HTTPResponse, on_progress: Callable[[int], None]
+) -> None:
+    """`on_progress` learns of every byte that has arrived, also before a failure."""
     while buffer:
-        count = response.readinto(buffer)
-        if not count:
+        some = response.read1(min(len(buffer), 16 * STRIDE))
+        if not some:
             raise ConnectionError("its answer ends early")
-        buffer = buffer[count:]
+        buffer[: len(some)] = some
+        buffer = buffer[len(some) :]
+        on_progress(len(some))
 
 
 def place_of(address: str) -> str:
@@ -168,7 +219,7 @@ class Invitation:
 def _server_of(entry: Json) -> Server:
     server = Server(entry["address"].rstrip("/"), entry["token"], entry["certificate"])
     place_of(server.address)
-    _opener(server.certificate)
+    _trust(server.certificate)
     if not re.fullmatch("[!-~]*", server.token):
         raise ValueError("its token is damaged")
     return server

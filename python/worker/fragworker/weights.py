@@ -5,71 +5,69 @@ The package safetensors cannot read a file's metadata from memory, and weights s
 """
 
 import json
-from collections.abc import Callable
+from collections.abc import Iterator
 
 import numpy as np
 import torch
 import xxhash
 
-from .errors import BadInputError, RefusedError
+from . import bits
+from .errors import BadInputError
 from .web import Json
 
 TYPES = {"F32": "<f4", "I64": "<i8", "U8": "|u1"}
-LARGEST_FILE = 4 << 30
 LENGTH_BYTES = 8
 
 
-class Weights:
-    """A version of a job's weights."""
+class Layout:
+    """The header of a file. Its tensors are in the order of their offsets."""
 
     def __init__(self, file: bytearray) -> None:
-        self.file, self.digest = file, xxhash.xxh3_128_hexdigest(file)
         self.kinds: dict[str, str] = {}
-        self.changing_bytes = len(file)  # those before the tensors that all versions repeat
-        self._arrays = {}
+        self.spans: dict[str, tuple[int, int]] = {}  # their first byte, and the one after the last
+        self.arrays = {}  # views of the file
         try:
-            start = LENGTH_BYTES + int.from_bytes(file[:LENGTH_BYTES], "little")
+            start = end_of_header(file)
             header = json.loads(file[LENGTH_BYTES:start])
-            stated = json.loads(header.pop("__metadata__", {}).get("frag", "{}")).get("kinds", {})
-            for name, entry in header.items():
+            metadata = header.pop("__metadata__", {})
+            stated = json.loads(metadata.get("frag", "{}")).get("kinds", {})
+            public = json.loads(metadata.get("frag.public", "{}"))
+            self.public = {name: str(public[name]) for name in header if name in public}
+            for name, entry in sorted(header.items(), key=lambda one: one[1]["data_offsets"]):
                 first, end = (start + offset for offset in entry["data_offsets"])
                 numbers = np.frombuffer(memoryview(file)[first:end], TYPES[entry["dtype"]])
-                self._arrays[name] = numbers.reshape(entry["shape"])
+                self.spans[name], self.arrays[name] = (first, end), numbers.reshape(entry["shape"])
                 usual = "parameter" if entry["dtype"] == "F32" else "counter"
                 self.kinds[name] = stated.get(name, usual)
-                if self.kinds[name] == "fixed":
-                    self.changing_bytes = min(self.changing_bytes, first)
-            if start + sum(array.nbytes for array in self._arrays.values()) != len(file):
+            if start + sum(array.nbytes for array in self.arrays.values()) != len(file):
                 raise ValueError("its tensors overlap, or leave gaps")
         except (ValueError, LookupError, TypeError, AttributeError, RecursionError) as error:
             raise BadInputError(f"the job's weights are malformed: {error}") from error
 
+    def changing(self) -> Iterator[str]:
+        return (name for name, kind in self.kinds.items() if kind != "fixed")
+
+    def is_rounded(self, name: str) -> bool:
+        """Whether the changes of that tensor can travel in bits."""
+        return self.kinds[name] == "parameter" and self.arrays[name].size >= bits.LEAST_ROUNDED
+
+
+def end_of_header(file: bytearray) -> int:
+    return LENGTH_BYTES + int.from_bytes(file[:LENGTH_BYTES], "little")
+
+
+class Weights(Layout):
+    """A version of a job's weights."""
+
+    def __init__(self, file: bytearray) -> None:
+        super().__init__(file)
+        self.file, self.digest = file, xxhash.xxh3_128_hexdigest(file)
+        fixed = (self.spans[name][0] for name, kind in self.kinds.items() if kind == "fixed")
+        self.changing_bytes = min(fixed, default=len(file))  # all versions repeat the others
+
     def tensor(self, name: str) -> torch.Tensor:
         """A copy, on the processor."""
-        return torch.from_numpy(self._arrays[name].copy())
-
-
-def fetch_weights(
-    read: Callable[[int, memoryview], int], digest: str, earlier: Weights | None, memory: int
-) -> Weights:
-    """`read` is as Aggregator.read_weights(). What `earlier` has already is not fetched again."""
-    if earlier and earlier.digest == digest:
-        return earlier
-    size = read(0, memoryview(bytearray(1)))
-    if size > min(LARGEST_FILE, memory // 2):
-        raise RefusedError(f"the job's weights have {size >> 20} MiB, too much for --memory")
-    file = bytearray(size)
-    fixed = memoryview(earlier.file)[earlier.changing_bytes :] if earlier else memoryview(b"")
-    split = size - len(fixed) if len(fixed) < size else size
-    read(0, memoryview(file)[:split])
-    if split < size:
-        memoryview(file)[split:] = fixed
-        if xxhash.xxh3_128_hexdigest(file) != digest:  # they are another job's
-            read(split, memoryview(file)[split:])
-    weights = Weights(file)
-    if weights.digest != digest:
-        raise BadInputError("the weights that arrived do not have the digest that the task names")
-    return weights
+        return torch.from_numpy(self.arrays[name].copy())
 
 
 def write_result(

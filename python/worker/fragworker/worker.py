@@ -4,12 +4,11 @@
 import logging
 import time
 from collections.abc import Callable
-from functools import partial
 
 import torch
 
 from . import training
-from .aggregator import LONGEST_REASON, Aggregator, Task
+from .aggregator import Aggregator, Claim
 from .batches import Batches, Mirrors
 from .devices import choose_device, fault_of
 from .errors import (
@@ -26,13 +25,16 @@ from .network import FORMAT, Network
 from .operators import OPERATORS
 from .options import Options
 from .parcels import compute_parcels
+from .task import LONGEST_REASON, Task
+from .transfers import Transfers
+from .versions import Versions
 from .web import Json
-from .weights import Weights, fetch_weights, write_result
+from .weights import write_result
 
 log = logging.getLogger(__name__)
 
 ABILITIES = [
-    *("calls", f"format={FORMAT}", "features", "predict"),
+    *("calls", f"format={FORMAT}", "features", "predict", "probe"),
     *(f"operator={name}" for name in OPERATORS),
     *training.ABILITIES,
 ]
@@ -48,16 +50,17 @@ class Worker:
         self.device_name += remark
         self.threads: int = torch.get_num_threads() if self._device.type == "cpu" else 1
         self.before_step: Callable[[], None] = lambda: None
+        self.on_claim: Callable[[Claim | None], None] = lambda _: None
         self._memory = options.memory
         self._aggregator = Aggregator(invitation.aggregator, options.name)
         log.info("joined %s, with %s", invitation.aggregator.address, self.device_name)
         self._mirrors = Mirrors(invitation)
         # Only the address in an invitation leads to the mirror of owners' copies.
         self._abilities = ABILITIES + (["hosted"] if invitation.is_from_file else [])
-        self._trainer = training.Trainer()
-        self._weights: Weights | None = None
+        self._trainer, self._rounder = training.Trainer(), training.Rounder()
+        self._versions = Versions(options.memory)
         self._network: Network | None = None
-        self._task: Task | None = None
+        self._claim: Claim | None = None
 
     def serve(self) -> None:
         """After an error, call give_up()."""
@@ -68,7 +71,8 @@ class Worker:
                 continue
             if "calls" not in offer["lease"]:
                 raise RefusedError("a pip worker needs fragagg 0.5 or later; ask for an upgrade")
-            task = self._task = Task(offer["lease"])
+            task = Task(offer["lease"])
+            self._hold(Claim(self._aggregator.session, task.path))
             try:
                 with self._aggregator.holding(task):
                     self._do(task)
@@ -78,13 +82,17 @@ class Worker:
                 log.info("task given up: %s", error)
                 self.give_up()
                 time.sleep(1)  # the aggregator may offer it again
-            self._task = None
+            self._hold(None)
         log.info("the job has ended")
+
+    def _hold(self, claim: Claim | None) -> None:
+        self._claim = claim
+        self.on_claim(claim)
 
     def give_up(self, failure: WorkerError | None = None) -> None:
         """Frees its task for other workers, if it has one. Any thread may call it."""
-        if task := self._task:
-            self._aggregator.give_up(task, failure)
+        if claim := self._claim:
+            claim.give_up(failure)
 
     def is_to_blame(self, error: Exception) -> bool:
         """Whether an error that is none of ours comes from this machine, and not from the job.
@@ -99,27 +107,28 @@ class Worker:
         )
 
     def _do(self, task: Task) -> None:
-        lease = task.lease
+        lease, transfers = task.lease, Transfers(self._aggregator.session, task)
         try:
-            file, done = self._compute(task)
+            file, done = self._compute(task, transfers)
         except BadInputError as error:
             if "compute" not in lease:
                 raise
             # Such a part would fail at every worker, so its owner gets the reason instead.
             done = str(error)[:LONGEST_REASON]
             file = write_result({}, {}, {"task": lease["task"]}, {"failure": done})
-        fate = self._aggregator.send_result(task, file)
+        with task.waiting_for("upload"):
+            fate = transfers.send_result(file)
         log.info("round %s, part %s: %s, %s", lease["round"], lease["part"], done, fate)
 
-    def _compute(self, task: Task) -> tuple[bytes, str]:
+    def _compute(self, task: Task, transfers: Transfers) -> tuple[bytes, str]:
         """Returns the result, and a summary."""
         lease = task.lease
         if self._network is None or self._network.calls != task.calls:
             self._network = Network(task.calls, self._device, self._memory)
         batches = Batches(task, self._mirrors, self.before_step)
-        read = partial(self._aggregator.read_weights, task)
-        weights = fetch_weights(read, lease["weights_digest"], self._weights, self._memory)
-        self._weights = weights
+        with task.waiting_for("download"):
+            weights = self._versions.fetch(lease, transfers)
+        batches.await_first()
         began = time.perf_counter()
         self._network.load(weights)
         card: Json | None
@@ -136,7 +145,8 @@ class Worker:
             tensors, report = self._trainer.train(lease, self._network, weights, batches)
             if report["loss"] == training.DIVERGED_LOSS and (fault := fault_of(str(self._device))):
                 raise MachineError(f"the device {self._device} has failed, since {fault}")
-            kinds, card = weights.kinds, None
+            tensors = self._rounder.rounded(lease, weights, tensors)
+            kinds, card = weights.kinds | {"sparse.bits": "index"}, None
             done = f"loss {report['loss']:.3g}, accuracy {report.get('accuracy', 0):.3f},"
         seconds = time.perf_counter() - began
         origin = {"task": lease["task"], "start": weights.digest, "dataset": lease["dataset"]}

@@ -24,7 +24,7 @@ def plant_in_tasks():
     import torch
     from fragworker import worker
 
-    choose, fetch, has_gpu = worker.choose_device, worker.fetch_weights, False
+    choose, fetch, has_gpu = worker.choose_device, worker.Versions.fetch, False
 
     def no_numpy(_):
         raise RuntimeError("Numpy is not available")
@@ -36,7 +36,7 @@ def plant_in_tasks():
         return device, "cuda (simulated)" if has_gpu else name
 
     def fetch_weights(*arguments):
-        if has_gpu and "crashes" in fault():
+        if fault() == "job crashes" or (has_gpu and "crashes" in fault()):
             os._exit(11)
         if has_gpu or fault() == "job":
             raise MemoryError("planted")
@@ -44,7 +44,7 @@ def plant_in_tasks():
             torch.from_numpy = no_numpy
         return fetch(*arguments)
 
-    worker.choose_device, worker.fetch_weights = choose_device, fetch_weights
+    worker.choose_device, worker.Versions.fetch = choose_device, fetch_weights
     if fault() == "numpy":
         torch.from_numpy = no_numpy
 
