@@ -12,5 +12,7 @@ frag_script_test("a pip worker gets its batches packed, without loss"
   PRELOADED SCRIPT batches_test.py)
 frag_script_test("both kinds of worker outlast the same faults of connections"
   PRELOADED SCRIPT connections_test.py)
+frag_script_test("both kinds of worker move few bytes in few round trips"
+  PRELOADED SCRIPT traffic_test.py)
 frag_script_test("a pip worker is a good guest" SCRIPT guest_test.py)
 frag_script_test("a pip worker joins a grid, and outlasts kills" PRELOADED SCRIPT grid_test.py)

@@ -173,6 +173,8 @@ def check_leaving(grid):
         # A worker is listed once it has joined, and names its system with its next request.
         system = until(lambda: listed("desk", "waiting")["system"], "the system of desk")
         assert ("Windows" if WINDOWS else "Linux") in system
+        link = until(lambda: listed("desk", "waiting")["link"], "the link of desk")
+        assert link["down"] > 0 and link["up"] > 0 and link["round_trip"] < 10, link
         grid.invite("desks", "--renew")
         worker.says("joined").says("joined").computing().kill()
         worker.says("joined").kill()

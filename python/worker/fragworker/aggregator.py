@@ -4,29 +4,13 @@
 import contextlib
 import threading
 import time
-import urllib.parse
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
-from .errors import MachineError, RefusedError, WorkerError
+from .errors import RefusedError, WorkerError
 from .task import LONGEST_REASON, Task, persist
 from .transfers import measure_link
 from .web import Json, Server
-
-
-@dataclass(frozen=True)
-class Claim:
-    """All that it takes to free a task, which another process can do after a crash."""
-
-    session: Server
-    path: str
-
-    def give_up(self, failure: WorkerError | None) -> None:
-        why = str(failure or "")[:LONGEST_REASON]
-        cause = "machine" if isinstance(failure, MachineError) else ""
-        query = urllib.parse.urlencode({"failure": why, "cause": cause})
-        with contextlib.suppress(WorkerError):  # the lease then expires
-            self.session.briefly().ask("DELETE", f"{self.path}?{query}")
 
 
 class Aggregator:

@@ -10,12 +10,11 @@ from collections.abc import Callable
 from multiprocessing.connection import Connection
 
 from . import machine
-from .aggregator import Claim
 from .computing import compute
 from .courtesy import CROWDED, Courtesy
 from .errors import MachineError, RefusedError, WorkerError
 from .options import Options
-from .task import LONGEST_REASON
+from .task import LONGEST_REASON, Claim
 
 log = logging.getLogger(__name__)
 

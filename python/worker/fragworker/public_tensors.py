@@ -45,7 +45,7 @@ def keep(tensors: dict[str, memoryview]) -> None:
         for digest, content in tensors.items():
             if hashlib.sha256(content).hexdigest() == digest:
                 (folder / digest).write_bytes(content)  # read() notices half a file
-        total, facts = 0, {file: file.stat() for file in folder.iterdir()}
+        total, facts = 0, {file: file.stat() for file in folder.glob(64 * "?")}
         for file in sorted(facts, key=lambda one: -facts[one].st_mtime):
             if (total := total + facts[file].st_size) > MOST_BYTES:
                 file.unlink()

@@ -8,10 +8,11 @@ import threading
 import time
 import urllib.parse
 from collections.abc import Callable, Iterator
+from dataclasses import dataclass
 from typing import TypeVar
 
-from .errors import UnavailableError, UnwantedError
-from .web import Json
+from .errors import MachineError, UnavailableError, UnwantedError, WorkerError
+from .web import Json, Server
 
 log = logging.getLogger(__name__)
 T = TypeVar("T")
@@ -40,6 +41,21 @@ def persist(ask: Callable[[], T], on_trouble: Callable[[str], None] | None = Non
             if has_told:
                 log.info("the server answers again")
             return answer
+
+
+@dataclass(frozen=True)
+class Claim:
+    """All that it takes to free a task, which another process can do after a crash."""
+
+    session: Server
+    path: str
+
+    def give_up(self, failure: WorkerError | None) -> None:
+        why = str(failure or "")[:LONGEST_REASON]
+        cause = "machine" if isinstance(failure, MachineError) else ""
+        query = urllib.parse.urlencode({"failure": why, "cause": cause})
+        with contextlib.suppress(WorkerError):  # the lease then expires
+            self.session.briefly().ask("DELETE", f"{self.path}?{query}")
 
 
 class Task:

@@ -11,6 +11,8 @@ from functools import partial
 from itertools import pairwise
 from typing import TypeVar
 
+import xxhash
+
 from .errors import GoneError, RefusedError, UnavailableError
 from .task import Task
 from .web import Answer, Json, Server, Upload, fill
@@ -87,9 +89,9 @@ class Transfers:
     def send_result(self, file: bytes) -> str:
         """Returns "taken", or else why the result does not count."""
         spans = _divided((0, len(file)), min(self._connections, MOST_PIECES))
-        pieces = {}
+        pieces, digest = {}, xxhash.xxh3_128_hexdigest(file)
         for number, (first, end) in enumerate(spans):
-            query = f"?piece={number}&pieces={len(spans)}" if len(spans) > 1 else ""
+            query = f"?piece={number}&pieces={len(spans)}&digest={digest}" if len(spans) > 1 else ""
             pieces[f"{self._task.path}/result{query}"] = memoryview(file)[first:end]
         verdicts: list[Answer] = []
         untried = set(pieces)

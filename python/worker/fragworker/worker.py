@@ -8,7 +8,7 @@ from collections.abc import Callable
 import torch
 
 from . import training
-from .aggregator import Aggregator, Claim
+from .aggregator import Aggregator
 from .batches import Batches, Mirrors
 from .devices import choose_device, fault_of
 from .errors import (
@@ -25,7 +25,7 @@ from .network import FORMAT, Network
 from .operators import OPERATORS
 from .options import Options
 from .parcels import compute_parcels
-from .task import LONGEST_REASON, Task
+from .task import LONGEST_REASON, Claim, Task
 from .transfers import Transfers
 from .versions import Versions
 from .web import Json
