@@ -113,7 +113,8 @@ def check_together(grid: Grid, bits: int) -> None:
 
 def with_public_tensor(weights: Weights) -> tuple[bytes, bytes]:
     """The file in which the largest tensor is public, and that tensor."""
-    name, end = max(weights.arrays, key=lambda one: weights.arrays[one].size), end_of_header(weights.file)
+    name = max(weights.arrays, key=lambda one: weights.arrays[one].size)
+    end = end_of_header(weights.file)
     header, tensor = json.loads(weights.file[8:end]), weights.arrays[name].tobytes()
     header["__metadata__"]["frag.public"] = json.dumps({name: hashlib.sha256(tensor).hexdigest()})
     text = json.dumps(header).encode()
@@ -171,8 +172,9 @@ def check_alone(grid: Grid, kind: str) -> None:
             assert max(lags(link)) >= 3, lags(link)
             assert bytes_of_versions(link) < len(file) - len(public) + (64 << 10) + HEADERS
     kept = [one for one in Path(kind).rglob("*") if one.is_file()]
-    kept = [one for one in kept if "sources" not in one.parts or kind == "pip"]  # of a public mirror
-    assert [one.read_bytes() for one in kept if one.stat().st_size > 64] == [public], kept
+    if kind == "fragtrain":  # it also keeps the sources of a public mirror, and sizes of caches
+        kept = [one for one in kept if "sources" not in one.parts and one.stat().st_size > 64]
+    assert [one.read_bytes() for one in kept] == [public], kept
 
 
 def main() -> None:

@@ -103,7 +103,9 @@ class Batches:
         self._before_step = before_step
         self._task, self._known = task, mirrors
         self._mirrors: list[Server] = []
-        self._lanes, self._every = [_Lane(number) for number in range(LANES)], LANES
+        allowed = task.lease.get("connections", 1) if task.lease.get("hosted") else LANES
+        self._every: int = max(1, min(allowed, LANES))
+        self._lanes = [_Lane(number) for number in range(self._every)]
         self._first: Batch | None = None
         self._start(self._lanes[0])
 

@@ -149,7 +149,7 @@ class Guest:
             elif kind == "device":
                 self._device = content
             elif kind == "claim":
-                self._claim = content
+                self._claim = content if isinstance(content, Claim) else None
             elif kind == "crowded":
                 self._crowded = Courtesy(int(content))
                 return CROWDED
