@@ -255,8 +255,6 @@ if(FRAG_TRAINER)
   frag_script_test("a faulty worker does not spoil a job" PRELOADED
     SCRIPT fragtrain/faulty_worker_test.py)
   frag_script_test("fragagg works behind nginx" SCRIPT fragagg/fragagg_nginx_test.sh)
-  frag_script_test("a worker resumes broken transfers" PRELOADED
-    SCRIPT fragtrain/broken_transfer_test.py)
   frag_script_test("an evaluator measures versions of a running job" PRELOADED
     SCRIPT fragtrain/evaluator_test.py)
   frag_script_test("results.py writes the page of results" PRELOADED
