@@ -117,8 +117,14 @@ Response Service::get_data(Request& request) {
 // Features stand for the images too, so the jobs that hold any go with them.
 Response Service::remove_data(Request& request) {
   const CopyName copy{invited_owner(request), request.captures.at("id")};
+  const auto readers = [&] {
+    return coordinate([&](rounds::Coordinator&) { return jobs_on(copy); });
+  };
+  if (request.param("unread") == "1" && !readers().empty())
+    return Response::json({{"state", "kept"}, {"jobs", readers()}});
+  slots_.drop_all(upload_name(copy, ""));
   hosted_.remove(copy);
-  const auto jobs = coordinate([&](rounds::Coordinator&) { return jobs_on(copy); });
+  const auto jobs = readers();
   for (const std::int64_t job : jobs) {
     stop_job(job, "by " + copy.owner + ": its images were deleted");
     if (!coordinate([&](rounds::Coordinator& c) { return c.job(job).spec.compute.has_value(); }))

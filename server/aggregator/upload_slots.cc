@@ -174,6 +174,18 @@ void UploadSlots::drop(const std::string& name) {
   if (const auto found = parts_.find(name); found != parts_.end()) remove(found);
 }
 
+void UploadSlots::drop_all(const std::string& prefix) {
+  const auto is_meant = [&](const Sender& one) { return one.name.starts_with(prefix); };
+  std::unique_lock lock(mutex_);
+  for (const Sender& one : senders_) {
+    if (is_meant(one)) cut_sender_of(one.name);
+  }
+  ended_.wait_for(lock, kCutTimeout, [&] { return std::ranges::none_of(senders_, is_meant); });
+  for (auto part = parts_.lower_bound(prefix);
+       part != parts_.end() && part->first.starts_with(prefix);)
+    remove(part++);
+}
+
 void UploadSlots::remove(Parts::iterator part) {
   ::unlink(part->second.path.c_str());
   parts_.erase(part);

@@ -98,6 +98,8 @@ class UploadSlots {
   // Keeps a part for resume(). Replaces an older part with the same name.
   void keep(const std::string& name, Part part);
   void drop(const std::string& name);
+  // Cuts the uploads whose names begin like that, and drops what is kept of them.
+  void drop_all(const std::string& prefix);
 
   // Hands these parts to the caller if all of them are complete; otherwise none.
   std::vector<Part> take_complete(const std::vector<std::string>& names);

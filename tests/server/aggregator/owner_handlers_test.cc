@@ -88,6 +88,30 @@ TEST_CASE("deleting a copy stops its job, and touches no other owner's") {
       rounds::job_status_from_json(owner.get(grid.aggregator.url("/v1/jobs/1")).json("")).stopped);
 }
 
+TEST_CASE("a copy that no job reads is deleted with its unfinished uploads") {
+  const HostingGrid grid;
+  const auto remove_unread = [&] {
+    return testing::client_with(grid.anna)
+        .remove(grid.aggregator.url("/v1/data/" + grid.id + "?unread=1"))
+        .status;
+  };
+  const auto put_half = [&](const std::string& range) {
+    return testing::client_with(grid.anna)
+        .put(grid.url("store/00000.tar"), "half", {"Content-Range: bytes " + range + "/8"})
+        .status;
+  };
+  grid.send_copy();
+  CHECK(remove_unread() == 200);
+  CHECK(grid.get(grid.anna) == 404);
+  CHECK(put_half("0-3") == 202);
+  CHECK(remove_unread() == 200);
+  CHECK(put_half("4-7") == 409);
+  grid.send_copy();
+  testing::open_job(grid.aggregator, grid.job(), grid.anna);
+  CHECK(remove_unread() == 200);
+  CHECK(grid.get(grid.anna) == 200);
+}
+
 TEST_CASE("copies and the room for results count against each owner's quota") {
   const HostingGrid grid;
   CHECK(grid.put(grid.anna, "store/00000.tar", std::string(6000, 'x')) == 201);
