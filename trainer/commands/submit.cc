@@ -17,6 +17,7 @@
 #include "trainer/distributed/jobs/job_keys.h"
 #include "trainer/distributed/status/job_news.h"
 #include "trainer/distributed/status/job_table.h"
+#include "trainer/encoders/published_tensors.h"
 #include "trainer/grid/submit/final_weights.h"
 #include "trainer/grid/submit/prepared_job.h"
 
@@ -88,7 +89,8 @@ void submit_job(const JobFile& file, AggregatorLink& link, const Submission& sub
     tell_note("workers ignore folders in \"mirrors\"; start them with --mirror FOLDER");
   }
   if (!submission.weights.empty()) check_final_weights(submission.weights, file.module);
-  const PreparedJob prepared = prepare_job(file);
+  PreparedJob prepared = prepare_job(file);
+  mark_published_tensors(prepared.weights);
   const std::int64_t job = start_job(link, prepared.to_submit(), prepared.weights,
                                      submission.queue ? Turn::in_queue : Turn::at_once);
   std::printf("job %lld \"%s\": %s, dataset %s, %s, quorum %lld of %lld nodes\n",

@@ -46,6 +46,12 @@ http::ClientOptions options_with_pauses(HubRequest request) {
   return options;
 }
 
+// The model, and its revision.
+std::pair<std::string, std::string> split_hub_name(const std::string& name) {
+  const std::size_t at = name.find('@');
+  return {name.substr(0, at), at == std::string::npos ? "main" : name.substr(at + 1)};
+}
+
 // Brings one revision of a model into the cache.
 class HubFetch {
  public:
@@ -211,12 +217,15 @@ bool is_hub_name(const std::string& text) {
          !of_files.contains(fs::path(text).extension());
 }
 
+std::optional<fs::path> cached_from_hub(const std::string& name) {
+  const auto [model, revision] = split_hub_name(name);
+  return HubCache(model).complete(revision);
+}
+
 fs::path fetch_from_hub(const std::string& name, bool has_model) {
-  const std::size_t at = name.find('@');
-  const std::string model = name.substr(0, at);
-  const std::string revision = at == std::string::npos ? "main" : name.substr(at + 1);
+  const auto [model, revision] = split_hub_name(name);
   const HubCache cache(model);
-  const bool may_have_moved = at != std::string::npos && !is_git_id(revision);
+  const bool may_have_moved = model != name && !is_git_id(revision);
   if (!may_have_moved || hub_is_offline()) {
     if (const auto folder = cache.complete(revision)) return *folder;
   }

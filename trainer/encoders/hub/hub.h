@@ -4,6 +4,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
 
 namespace frag::trainer {
@@ -18,5 +19,7 @@ bool is_hub_name(const std::string& text);
 // each with the way out. If the configuration shows that the model cannot run, the errors of timm.h
 // come before its weights do. With `has_model`, the user has named one, so it need not be known.
 std::filesystem::path fetch_from_hub(const std::string& name, bool has_model = false);
+// That folder if the cache has all of it; it never asks the hub. Errc::io.
+std::optional<std::filesystem::path> cached_from_hub(const std::string& name);
 
 }  // namespace frag::trainer
