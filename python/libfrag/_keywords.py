@@ -69,6 +69,7 @@ class AutoOptions(typing.TypedDict, total=False):
     values: object
     verbose: object
     warm_start: object
+    workers_only: object
 
 
 class CutOptions(typing.TypedDict, total=False):
@@ -125,6 +126,7 @@ class EmbedOptions(typing.TypedDict, total=False):
     precision: object
     split: object
     threads: object
+    workers_only: object
 
 
 class EvaluateOptions(typing.TypedDict, total=False):
@@ -184,6 +186,7 @@ class PredictOptions(typing.TypedDict, total=False):
     shares: object
     split: object
     views: object
+    workers_only: object
 
 
 class ReportOptions(typing.TypedDict, total=False):

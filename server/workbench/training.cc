@@ -106,6 +106,7 @@ TaskPlan plan_training(Project& project, int number) {
   if (has_network && fs::exists(project.work() / kTraining / kNetworkOfLastRun))
     command.emplace_back("--warm-start");
   if (on_grid) add("--invitation", project.consents().invitation_file());
+  if (on_grid) command.emplace_back("--workers-only");
   std::vector<std::string> encoders;
   if (settings.from_scratch) {
     command.emplace_back("--from-scratch");

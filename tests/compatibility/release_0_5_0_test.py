@@ -264,7 +264,7 @@ def train_new_jobs(worker, dataset, jobs, head="head.weight"):
 
 def compute_features():
     """The owner computes a row of each part again, and would bar a worker that differs."""
-    fragtrain("embed", "gels.frag", *ENCODER, "--invitation", "anna.json")
+    fragtrain("embed", "gels.frag", *ENCODER, "--invitation", "anna.json", "--workers-only")
 
 
 def worker_of(wheel):

@@ -209,7 +209,8 @@ def old_worker() -> Answers:
         with worker_of(WHEEL) as worker:
             train_new_jobs(worker, "masks.frag", [EXACT_JOB], head="decoder.logits.weight")
             train_newest_job(worker)
-            images = predicted("models/network", "new-steel", "--invitation", "anna.json")
+            on_grid = "--invitation", "anna.json", "--workers-only"
+            images = predicted("models/network", "new-steel", *on_grid)
             worker.says("predict,").says("taken")
     assert "3 rounds repeated" in run("fragagg replay --state grid --job 2")
     return {"images": [only("image shares", one) for one in images]}

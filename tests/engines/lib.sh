@@ -146,7 +146,7 @@ embed_on_grid() {
   eventually grep -qs "connect to" grid.log grid.err
   mv "$(fragagg invite cluster --state grid)" cluster.json
   fragtrain embed gels.frag --from run --features from-grid --precision full --threads 1 \
-    --invitation "$(fragagg invite anna --role submit --state grid)" 2>owner.err &
+    --workers-only --invitation "$(fragagg invite anna --role submit --state grid)" 2>owner.err &
   owner=$!
   eventually grep -qs "no worker" owner.err
 }

@@ -250,6 +250,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/grid_work_test.py)
   frag_script_test("a prediction is the same after kills, in parts and on a grid" PRELOADED
     SCRIPT fragtrain/predict_parts_test.py)
+  frag_script_test("an owner computes beside the workers, and waits for none of them" PRELOADED
+    SCRIPT fragtrain/shared_work_test.py)
   frag_script_test("fragtrain learns from slides, and maps regions, glass and tiles" PRELOADED
     SCRIPT fragtrain/predict_slides_test.py)
   frag_script_test("a faulty worker does not spoil a job" PRELOADED

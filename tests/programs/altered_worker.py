@@ -41,6 +41,8 @@ class Altering(http.server.BaseHTTPRequestHandler):
             link.request(self.command, self.path, body, headers)
             answer = link.getresponse()
             data = answer.read()
+            if self.path == "/v1/tasks":  # so that weights and results travel in one piece
+                data = re.sub(rb'("connections": ?)\d', rb"\g<1>1", data)
             if self.path.startswith("/v1/weights/"):
                 self.server.weights = data
             self.send_response(answer.status)

@@ -23,6 +23,7 @@ from services import Service, until
 from standing_grid import StandingGrid, jobs, run
 
 EMBED = "fragtrain embed pollen.frag --from facebook/dinov2-small --precision full --threads 1"
+WORKERS = "--invitation anna.json --workers-only"
 
 
 def cut_pollen(sets: Sets) -> None:
@@ -60,7 +61,7 @@ def noise(sets: Sets) -> None:
         altered_worker(grid, "noisy", add_noise)
         for name in "w0", "w1", "w2":
             grid.enter_context(grid.worker(name)).says("waiting")
-        with Service("embed", f"{EMBED} --features four --invitation anna.json") as embed:
+        with Service("embed", f"{EMBED} --features four {WORKERS}") as embed:
             assert embed.process.wait() == 0
     print(*named(embed), sep="\n")
     print("the probe equals that of one process:", rows_in("four") == rows_in("here"))
@@ -95,7 +96,7 @@ def honest(sets: Sets) -> None:
             sources = Path(f"{job}.frag/sources.jsonl").read_text().splitlines()
             files = [Path(str(job), json.loads(line)["name"]) for line in sources]
             line = EMBED.replace("pollen", str(job)) + " --input 98 --pooling class-mean"
-            with Service("embed", f"{line} --features kept{job} --invitation anna.json") as embed:
+            with Service("embed", f"{line} --features kept{job} {WORKERS}") as embed:
                 assert embed.process.wait() == 0
             print(f"job {job}: {len(named(embed))} named so far", flush=True)
     for worker in workers:
@@ -109,7 +110,7 @@ def cost(sets: Sets) -> None:
     with StandingGrid() as grid:
         grid.open()
         worker = grid.enter_context(grid.worker("w0")).says("waiting")
-        with Service("embed", f"{EMBED} --features one --invitation anna.json") as embed:
+        with Service("embed", f"{EMBED} --features one {WORKERS}") as embed:
             begun = until(lambda: [one for one in jobs().values() if one["state"] == "open"], "it")
             owner, other = (processor_seconds(one.process.pid) for one in (embed, worker))
             os.waitid(os.P_PID, embed.process.pid, os.WEXITED | os.WNOWAIT)
@@ -129,7 +130,7 @@ def guest(sets: Sets) -> None:
         worker.stop()
         worker.command[:0] = pinned
         worker.start()
-        with Service("embed", f"{EMBED} --features idle --invitation anna.json"):
+        with Service("embed", f"{EMBED} --features idle {WORKERS}"):
             worker.says(", taken")
             with subprocess.Popen([*pinned, "sh", "-c", "while :; do :; done"]) as busy:
                 before = processor_seconds(worker.process.pid)

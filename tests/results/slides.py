@@ -209,7 +209,7 @@ def grid():
     from services import Service, until
     from standing_grid import StandingGrid, ask
 
-    line = f"predict fine {SLIDE} --map shared --invitation anna.json"
+    line = f"predict fine {SLIDE} --map shared --invitation anna.json --workers-only"
     shutil.rmtree("grid", ignore_errors=True)
     with StandingGrid() as all_of_it:
         all_of_it.open()

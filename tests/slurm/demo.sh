@@ -187,7 +187,8 @@ echo "FRAG_INVITATION=$(realpath "$(fragagg invite cluster --state grid)")" >>fr
 embed=(fragtrain embed gels.frag --from run --precision full --threads 1)
 fragtrain fit gels.frag --input 32 --epochs 1 --count 60 --threads 1 -o run >/dev/null
 "${embed[@]}" --features here >/dev/null
-"${embed[@]}" --features there --invitation "$(fragagg invite anna --role submit --state grid)" &
+"${embed[@]}" --features there --workers-only \
+  --invitation "$(fragagg invite anna --role submit --state grid)" &
 owner=$!
 invited=$(sbatch --parsable --array=0-1 --cpus-per-task=1 --mem=1G --time=00:20:00 \
   "$scripts/worker.sbatch")

@@ -25,7 +25,7 @@ from programs import BIN, fragd
 ANNA = "--invitation anna.json"
 AUTO = "fragtrain auto images --from vit.safetensors --input 32 --depths 1 --group (.*) --threads 1"
 AUTO += f" --fit whole --minutes 1.3 -o model {ANNA}"
-EMBED = f"fragtrain embed few.frag --from vit.safetensors --threads 1 {ANNA}"
+EMBED = f"fragtrain embed few.frag --from vit.safetensors --threads 1 {ANNA} --workers-only"
 
 
 def server_of(name):

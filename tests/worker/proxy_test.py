@@ -62,7 +62,7 @@ def start_proxy(intermediate: str) -> Service:
 
 def embed_with(worker: Service, folder: str) -> None:
     """The worker is the only one, and reads the owner's copy."""
-    anna = "--invitation anna.json --threads 1"
+    anna = "--invitation anna.json --workers-only --threads 1"
     run(f"fragtrain embed few.frag --from vit.safetensors {anna} --features {folder}")
     worker.says("features").says("taken")
 

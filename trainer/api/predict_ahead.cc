@@ -36,6 +36,17 @@ void add_missing(KeptWork& kept, const Picture& picture, const std::shared_ptr<I
   }
 }
 
+// A grid would else compute the parts that these make needless.
+void take_deciding_parts(KeptWork& kept, const Picture& picture, ImageParts& parts) {
+  if (kept.has_outcome(picture.file_key, picture.name)) return;
+  for (std::size_t part = 0; part < parts.size() && parts.decides(part); ++part) {
+    const std::string key = kept.key_of(picture, part);
+    std::optional<ComputedPart> result = kept.part(key);
+    if (!result) kept.keep(key, picture.marks, result.emplace(parts.compute(part, nullptr)));
+    parts.take(part, *result);
+  }
+}
+
 }  // namespace
 
 // The loop that follows meets the same damage, and names the image.
@@ -54,10 +65,10 @@ void PredictRun::compute_on_grid(const PredictReader& reader) {
       throw Error(Errc::refused,
                   "images were withdrawn while this command ran; remove them, and start it again");
   };
-  Grid grid(options_.invitation);
+  Grid grid(options_.invitation, options_.workers_only);
   GridParcels parcels(grid, how.model, card_, std::move(task));
   PredictProgress progress("prepare", reader.files(), options_, of_pixels_);
-  const std::int64_t workers = grid.workers();  // it waits for one that can run the model
+  const std::int64_t cores = grid.owner_computes() ? compute_threads() : grid.workers();
   const auto send = [&](std::span<const MissingPart> some) {
     throw_if_stopped();
     std::vector<Parcel> packed(some.size());
@@ -75,21 +86,31 @@ void PredictRun::compute_on_grid(const PredictReader& reader) {
         kept.keep(key, marks, result);
       };
       progress.advance(some[i].picture, some[i].share());
-      packed[i].pixels.empty() ? keep({}) : parcels.add(key, packed[i], marks, std::move(keep));
+      packed[i].pixels.empty() ? keep({})
+                               : parcels.add(key, std::move(packed[i]), marks, std::move(keep));
     }
   };
   const auto send_all = [&](std::span<const Picture> pictures) {
+    std::vector<std::shared_ptr<ImageParts>> parts(pictures.size());
+    for (std::size_t i = 0; i < pictures.size(); ++i) {
+      kept.keep(*sent.insert(pictures[i].marks).first, pictures[i].marks, {});
+      attempt([&] { parts[i] = work_on(pictures[i]).parts; });
+    }
+    call_each(pictures.size(), how.model.is_shared(), [&](std::size_t i) {
+      if (parts[i] && grid.owner_computes() &&
+          attempt([&] { take_deciding_parts(kept, pictures[i], *parts[i]); }))
+        parts[i].reset();
+    });
     std::vector<MissingPart> missing;
-    for (const Picture& picture : pictures) {
-      kept.keep(*sent.insert(picture.marks).first, picture.marks, {});
-      attempt([&] {
-        add_missing(kept, picture, work_on(picture).parts, missing,
-                    [](std::size_t) { return true; });
+    for (std::size_t i = 0; i < pictures.size(); ++i) {
+      if (!parts[i]) continue;
+      add_missing(kept, pictures[i], parts[i], missing, [&](std::size_t part) {
+        return !grid.owner_computes() || parts[i]->needs(part);
       });
     }
     double seconds = 0;
     for (const MissingPart& one : missing) seconds += one.parts->seconds_of(one.number);
-    progress.announce(pictures, seconds, workers);
+    progress.announce(pictures, seconds, cores);
     const std::size_t at_once = 4 * static_cast<std::size_t>(compute_threads());
     for (std::size_t first = 0; first < missing.size() && !grid.has_failed(); first += at_once)
       send(std::span(missing).subspan(first, std::min(at_once, missing.size() - first)));

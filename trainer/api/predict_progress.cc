@@ -40,6 +40,7 @@ void PredictProgress::announce(std::span<const Picture> pictures, double seconds
   std::string text = "this takes about " + rough_seconds(all) + " on " +
                      count_of(static_cast<std::uint64_t>(cores), "core");
   if (left > these) text += ", if the other images are like " + pictures.back().name;
+  if (!options_.invitation.empty() && !options_.workers_only) text += "; workers shorten it";
   if (compute_device() != "cpu") text += "; the GPU is faster";
   if (!options_.compute_all) text += "; even regions such as glass take less";
   if (all >= kLong) text += ". To shorten it, " + ways_to_shorten();

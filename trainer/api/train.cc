@@ -48,6 +48,7 @@ std::string command_like(const TrainOptions& options) {
   }
   if (options.frozen) command += " --frozen";
   if (options.warm_start) command += " --warm-start";
+  if (options.workers_only) command += " --workers-only";
   return command + options_text(options.recipe, options.keys);
 }
 
@@ -75,7 +76,8 @@ AutoRequest auto_request(const TrainOptions& options) {
       .per_image = options.per == "image",
       .title = options.title,
       .colours = options.colours.empty() ? ColourNumbers() : read_colour_numbers(options.colours),
-      .warm_start = options.warm_start};
+      .warm_start = options.warm_start,
+      .workers_only = options.workers_only};
   request.minutes = options.minutes.value_or(request.minutes);
   request.encoder = {.from = options.from,
                      .model = options.model,

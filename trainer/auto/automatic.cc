@@ -142,7 +142,9 @@ class AutoRun {
       : request_(request),
         no_network_(std::move(no_network)),
         history_(request.history.empty() ? LabelHistory() : read_label_history(request.history)),
-        grid_(request.invitation.empty() ? nullptr : std::make_unique<Grid>(request.invitation)),
+        grid_(request.invitation.empty()
+                  ? nullptr
+                  : std::make_unique<Grid>(request.invitation, request.workers_only)),
         named_(request.encoder.from.empty() ? std::nullopt
                                             : std::optional(read_encoder(request.encoder))),
         data_(prepare_data(data_request(request, named_, folder, !no_network_), folder)),

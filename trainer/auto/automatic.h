@@ -33,7 +33,8 @@ struct AutoRequest {
   bool per_image = false;                 // the user has asked for that
   std::string title = {};                 // of the report; empty: `model`
   ColourNumbers colours = {};
-  bool warm_start = false;  // a network of pixels begins with that of the last run
+  bool warm_start = false;    // a network of pixels begins with that of the last run
+  bool workers_only = false;  // as in Grid
 };
 
 struct MadeClassifier {

@@ -92,7 +92,7 @@ void add_auto(cli::Command& program) {
               "the heads leave of it goes to tuning the encoder. For pixels, it goes to a U-Net")
       .range(0.01, 100000.0)
       .default_text("10");
-  add_grid(command, options.invitation, "compute the features and train");
+  add_grid(command, options.invitation, "compute the features and train", &options.workers_only);
   command
       .option("--per", options.per,
               "What has a class: each image, all images of a group (a patient) together, or with "

@@ -20,6 +20,7 @@ struct EmbedArguments {
   EncoderRequest encoder;
   SelectionRequest selection;
   std::string invitation;
+  bool workers_only = false;
   int threads = 0;
   std::string device = "auto";
   bool json = false;
@@ -57,7 +58,7 @@ void run(const EmbedArguments& arguments) {
   use_compute(arguments.threads, arguments.device);
   if (!arguments.json) tell_device();
   std::optional<Grid> grid;
-  if (!arguments.invitation.empty()) grid.emplace(arguments.invitation);
+  if (!arguments.invitation.empty()) grid.emplace(arguments.invitation, arguments.workers_only);
   const auto access = open_access(arguments.places, "", kEmbeddingCacheBytes);
   const auto began = std::chrono::steady_clock::now();
   const auto [folder, fragments, computed] =
@@ -106,7 +107,7 @@ void add_embed(cli::Command& program) {
           "Embed only part k of n, as in 1/8, to share the work between machines")
       .value_name("K/N")
       .default_text("1/1");
-  add_grid(command, arguments->invitation, "compute the features");
+  add_grid(command, arguments->invitation, "compute the features", &arguments->workers_only);
   add_compute(command, arguments->threads, arguments->device);
   command.flag("--json", arguments->json, "Print JSON");
   command.main_options({"--from", "--features", "--split", "--angles", "--device"});

@@ -150,7 +150,7 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
               "Compute only part k of n, as in 1/8, to share the work between machines; the same "
               "command without it then joins the parts")
       .value_name("K/N");
-  add_grid(command, options.invitation, "compute");
+  add_grid(command, options.invitation, "compute", &options.workers_only);
 }
 
 void add_predict(cli::Command& program) {

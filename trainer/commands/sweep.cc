@@ -157,7 +157,7 @@ void run(const SweepArguments& arguments) {
   const FitConfig first = planned.front().config;
   use_compute(first.threads, first.device);
   std::optional<Grid> grid;
-  if (!arguments.invitation.empty()) grid.emplace(arguments.invitation);
+  if (!arguments.invitation.empty()) grid.emplace(arguments.invitation, /*workers_only=*/true);
   const auto access = open_access(first.places);
   const SweepBag bag(arguments.folder);
   std::optional<GridData> data;

@@ -65,15 +65,20 @@ void Deliveries::judge(const DonePart& done, ComputedPart part) {
                       : ". Ask the operator to test that machine"));
 }
 
-bool Deliveries::add(const DonePart& done, const std::function<std::string()>& fetch) {
-  if (!seen_.insert(done.part).second) return false;
+void Deliveries::add(const DonePart& done, std::string file) {
   if (findings_.wrong.contains(done.worker)) {
     ++dropped_;
   } else {
-    std::string file = fetch();
     attempt(done, [&] { judge(done, read_part(std::move(file))); });
   }
-  return findings_.wrong.contains(done.worker);
+}
+
+std::vector<std::int64_t> Deliveries::held() const {
+  std::vector<std::int64_t> parts;
+  for (const Held& one : held_) {
+    if (!findings_.wrong.contains(one.done.worker)) parts.push_back(one.done.part);
+  }
+  return parts;
 }
 
 std::size_t Deliveries::finish() {

@@ -37,9 +37,10 @@ class Deliveries {
   Deliveries(std::int64_t job, const PartTaker& taker, WorkerFindings& findings)
       : job_(job), taker_(taker), findings_(findings) {}
 
-  std::size_t size() const { return seen_.size(); }
-  // Calls `fetch` if the part is new. Returns true if its worker must get no further part.
-  bool add(const DonePart& done, const std::function<std::string()>& fetch);
+  // `file` is not read if its worker is known to be wrong.
+  void add(const DonePart& done, std::string file);
+  // The numbers of the parts that finish() would take now.
+  std::vector<std::int64_t> held() const;
   // Takes the parts that have waited for the end. Returns the number of those that are wrong or
   // come from a worker with wrong ones.
   std::size_t finish();
@@ -58,7 +59,6 @@ class Deliveries {
   const std::int64_t job_;
   const PartTaker& taker_;
   WorkerFindings& findings_;
-  std::set<std::int64_t> seen_;
   std::vector<Held> held_;
   std::size_t dropped_ = 0;
 };

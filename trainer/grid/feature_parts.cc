@@ -7,10 +7,9 @@
 #include <cmath>
 
 #include "libfrag/base/digest.h"
-#include "libfrag/dataset/renderer.h"
+#include "libfrag/base/stop.h"
 #include "libfrag/dataset/withdrawn.h"
 #include "trainer/data/views.h"
-#include "trainer/grid/part_sizes.h"
 #include "trainer/model/parts/feature_check.h"
 #include "trainer/model/parts/image_parts.h"
 
@@ -58,23 +57,23 @@ void add_fragments_of(const PartInput& input, Network& network, std::vector<floa
   });
 }
 
-void add_views_of(const PartInput& input, Network& network, std::vector<float>& rows) {
-  const SourceStore& store = input.access->store();
+void add_views_of(const Json& entries, const SourceStore& store, Network& network,
+                  const std::function<void()>& check, std::vector<float>& rows) {
   const SourceTable& sources = store.catalog().sources();
-  for (auto entry = input.part.begin(); entry != input.part.end();) {
+  for (auto entry = entries.begin(); entry != entries.end();) {
     std::vector<WantedViews> some;
     std::int64_t pixels = 0;
     do {
       if (is_of_fragments(*entry)) refuse_entry();
       const std::uint32_t source = some.emplace_back(views_in(*entry, store.catalog())).source;
       pixels += sources.width(source) * sources.height(source);
-    } while (++entry != input.part.end() && !fills_threads(some.size(), pixels));
+    } while (++entry != entries.end() && !fills_threads(some.size(), pixels));
     std::vector<std::vector<float>> features(some.size());
     network.side_by_side(some.size(), [&](std::size_t i) {
       features[i] = features_of_views(network, store, some[i]);
     });
     for (const std::vector<float>& one : features) std::ranges::copy(one, std::back_inserter(rows));
-    input.check();
+    check();
   }
 }
 
@@ -87,6 +86,7 @@ GridFeatures::GridFeatures(Grid& grid, const GridData& data, Network& network,
       network_(network),
       keeper_(keeper),
       place_of_(data.catalog()),
+      renderer_(data.store(), 0),  // fragments come source by source
       taker_{.take = std::bind_front(&GridFeatures::keep, this),
              .check = std::bind_front(&GridFeatures::check, this),
              .precision = name_of(network.card().precision)} {
@@ -95,7 +95,7 @@ GridFeatures::GridFeatures(Grid& grid, const GridData& data, Network& network,
   work_.name =
       "features " + sha256_hex(data.catalog().id() + xxh3_128_hex(work_.weights)).substr(0, 12);
   work_.compute.kind = kFeatureParts;
-  work_.seconds_of_part = kSecondsOfPart;
+  work_.published = network.card().seen.published;
   grid_.rejoin(work_.name, taker_);
 }
 
@@ -140,7 +140,7 @@ std::vector<FeaturePlace> GridFeatures::places_of(const Json& entry) {
 
 void GridFeatures::compute(std::size_t count, const std::function<Json(std::size_t)>& entry_at) {
   const std::size_t row_bytes = static_cast<std::size_t>(network_.feature_count()) * sizeof(float);
-  std::vector<Entry> entries;
+  std::vector<WorkPiece> pieces;
   std::size_t rows = 0, bytes = 0;
   for (std::size_t i = 0; i < count; ++i) {
     Json json = entry_at(i);
@@ -151,55 +151,62 @@ void GridFeatures::compute(std::size_t count, const std::function<Json(std::size
     if (is_new)
       known->second = seconds_of_operations(static_cast<double>(network_.operations(input)));
     rows += places.size();
-    bytes += json.dump().size() + 1;
-    entries.push_back(
-        {std::move(json), places.size(), known->second * static_cast<double>(places.size())});
+    const std::size_t of_entry = json.dump().size() + 1;
+    bytes += of_entry;
+    pieces.push_back({std::move(json), known->second * static_cast<double>(places.size()),
+                      of_entry + places.size() * row_bytes});
     if (bytes < kMostBytesOfEntries && rows * row_bytes < kMostBytesOfRows) continue;
-    submit(std::exchange(entries, {}));
+    share(std::exchange(pieces, {}), rows);
     rows = bytes = 0;
   }
-  if (rows >= (has_begun_ ? kFewestRowsOfJob : 1)) submit(std::move(entries));
+  if (rows >= (has_begun_ ? kFewestRowsOfJob : 1)) share(std::move(pieces), rows);
 }
 
-bool GridFeatures::is_kept(const Entry& entry) {
-  return std::ranges::all_of(places_of(entry.json), std::bind_front(&FeatureKeeper::has, &keeper_));
+bool GridFeatures::is_kept(const Json& entry) {
+  return std::ranges::all_of(places_of(entry), std::bind_front(&FeatureKeeper::has, &keeper_));
 }
 
-// The parts of a faulty worker go to the others. What is missing after that is left to the caller.
-void GridFeatures::submit(std::vector<Entry> entries) {
-  constexpr int kMostAttempts = 3;
+void GridFeatures::share(std::vector<WorkPiece> pieces, std::size_t rows) {
   has_begun_ = true;
   std::set<std::int64_t> inputs;
-  for (const Entry& entry : entries) inputs.insert(input_of(entry.json));
+  for (const WorkPiece& piece : pieces) inputs.insert(input_of(piece.entry));
   work_.calls = network_.calls_for_features(inputs);
-  for (int attempt = 0; attempt < kMostAttempts && !entries.empty(); ++attempt) {
-    divide(entries);
-    if (!grid_.compute(data_, work_, taker_)) return;
-    std::erase_if(entries, std::bind_front(&GridFeatures::is_kept, this));
-  }
+  const SharedWork work{.pieces = std::move(pieces),
+                        .data = [&]() -> const GridData& { return data_; },
+                        .is_done = [&](std::size_t i) { return is_kept(work.pieces[i].entry); },
+                        .compute =
+                            [&](std::span<const std::size_t> some) {
+                              Json entries = Json::array();
+                              for (const std::size_t i : some)
+                                entries.push_back(work.pieces[i].entry);
+                              compute_here(entries);
+                            },
+                        .side_by_side = true,
+                        .most_parts = rows / kRowsPerCheck};
+  share_work(grid_, work_, work, taker_);
 }
 
-void GridFeatures::divide(const std::vector<Entry>& entries) {
-  constexpr std::uint64_t kBytesOfHead = 4096;
-  const std::size_t row_bytes = static_cast<std::size_t>(network_.feature_count()) * sizeof(float);
-  std::vector<double> seconds(entries.size());
-  std::ranges::transform(entries, seconds.begin(), &Entry::seconds);
-  rounds::Computation& compute = work_.compute;
-  compute.parts.clear();
-  compute.result_bytes = 0;
-  std::size_t next = 0, all_rows = 0;
-  for (const Entry& entry : entries) all_rows += entry.rows;
-  for (const std::size_t end : ends_of_parts(seconds, grid_.workers(), all_rows / kRowsPerCheck)) {
-    Json& part = compute.parts.emplace_back(Json::array());
-    std::uint64_t rows = 0;
-    for (; next < end; ++next) {
-      part.push_back(entries[next].json);
-      rows += entries[next].rows;
-    }
-    compute.result_bytes =
-        std::max(compute.result_bytes, kBytesOfHead + part.dump().size() + rows * row_bytes);
+void GridFeatures::compute_here(const Json& entries) {
+  const Catalog& catalog = data_.catalog();
+  if (!is_of_fragments(entries.front())) {
+    std::vector<float> rows;
+    add_views_of(entries, data_.store(), network_, throw_if_stopped, rows);
+    ComputedPart part{.head = {{"entries", entries}}};
+    part.set("features", rows);
+    return keep(part);
   }
-  work_.seconds_of_part = std::max(kSecondsOfPart, std::ranges::max(seconds));
+  std::vector<FragmentId> ids;
+  for (const Json& entry : entries)
+    std::ranges::copy(fragments_in(entry, catalog), std::back_inserter(ids));
+  const auto render = [&](std::span<const FragmentId> some) {
+    FragmentSet set(network_.input());
+    for (const FragmentId id : some) set.add(renderer_.render(id), 0, catalog.source_of(id), id);
+    return set;
+  };
+  in_batches(ids, render, [&](std::span<const FragmentId>, const FragmentSet& set) {
+    throw_if_stopped();
+    keeper_.of_fragments(set, catalog);
+  });
 }
 
 std::vector<FeaturePlace> GridFeatures::places_in(const ComputedPart& part,
@@ -251,7 +258,9 @@ void GridFeatures::keep(const ComputedPart& part) {
 ComputedPart compute_features(Network& network, const PartInput& input) {
   if (!input.part.is_array() || input.part.empty() || network.feature_count() == 0) refuse_entry();
   std::vector<float> rows;
-  (is_of_fragments(input.part.front()) ? add_fragments_of : add_views_of)(input, network, rows);
+  is_of_fragments(input.part.front())
+      ? add_fragments_of(input, network, rows)
+      : add_views_of(input.part, input.access->store(), network, input.check, rows);
   ComputedPart part{.head = {{"entries", input.part}},
                     .fragments = std::ssize(rows) / network.feature_count()};
   part.set("features", rows);

@@ -8,9 +8,10 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/dataset/renderer.h"
 #include "trainer/data/feature_entries.h"
 #include "trainer/encoders/embedding/feature_keeper.h"
-#include "trainer/grid/grid.h"
+#include "trainer/grid/shared_work.h"
 
 namespace frag::trainer {
 
@@ -25,18 +26,12 @@ class GridFeatures {
   void compute(const std::vector<FragmentId>& fragments);
 
  private:
-  struct Entry {
-    Json json;
-    std::size_t rows = 0;
-    double seconds = 0;
-  };
-
   std::int64_t input_of(const Json& entry) const;
   std::vector<FeaturePlace> places_of(const Json& entry);
   void compute(std::size_t count, const std::function<Json(std::size_t)>& entry_at);
-  bool is_kept(const Entry& entry);
-  void submit(std::vector<Entry> entries);
-  void divide(const std::vector<Entry>& entries);
+  bool is_kept(const Json& entry);
+  void share(std::vector<WorkPiece> pieces, std::size_t rows);
+  void compute_here(const Json& entries);
   std::vector<FeaturePlace> places_in(const ComputedPart& part, std::span<const float> rows);
   std::vector<float> own_row(const Json& entry, std::size_t row);
   std::string check(const ComputedPart& part);
@@ -47,6 +42,7 @@ class GridFeatures {
   Network& network_;
   FeatureKeeper& keeper_;
   FragmentPlaces place_of_;
+  FragmentRenderer renderer_;
   std::map<std::int64_t, double> seconds_;  // of a view, by its input
   GridWork work_;
   const PartTaker taker_;

@@ -160,8 +160,8 @@ void train_on_grid(Grid& grid, const GridData& data, Access& access,
     if (open.contains(run->name)) by_start[start_of(run->config)].push_back(run);
   }
   for (const auto& [start, some] : by_start) {
-    grid.workers();
-    grid.compute(data, work_of_runs(data, access, some), {take});
+    const GridWork work = work_of_runs(data, access, some);
+    grid.compute([&](std::int64_t /*workers*/) { return GridOrder{data, work}; }, {take});
   }
 }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/grid/grid.h"
 
+#include <future>
+
 #include "libfrag/base/environment.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/progress.h"
@@ -16,11 +18,12 @@
 #include "trainer/distributed/client/known_grid.h"
 #include "trainer/distributed/client/retry_policy.h"
 #include "trainer/distributed/status/job_news.h"
+#include "trainer/encoders/published_tensors.h"
 
 namespace frag::trainer {
 namespace {
 
-constexpr std::chrono::milliseconds kLookAtJobEvery{250};
+constexpr std::chrono::milliseconds kLookAtJobEvery{250}, kLookAtOtherThreadEvery{20};
 constexpr std::size_t kLongestReason = 400;
 
 std::string stand_in_for_weights() {
@@ -59,6 +62,22 @@ void require_not_stopped(const rounds::JobStatus& status) {
                                  "; the same command submits it again");
 }
 
+rounds::JobSpec job_for(const GridWork& work) {
+  constexpr double kPatience = 3, kShortestDeadline = 15;
+  rounds::JobSpec job;
+  job.name = work.name;
+  job.model = work.model;
+  job.module_sha256 = work.module_sha256;
+  job.nodes = std::ssize(work.compute.parts);
+  job.quorum = 1;
+  job.deadline_s = std::max(kShortestDeadline, kPatience * work.seconds_of_part);
+  job.rule = rounds::complete({});
+  job.compute = work.compute;
+  job.calls = work.calls;
+  job.continued = true;
+  return job;
+}
+
 }  // namespace
 
 std::string without_seen_images(std::string weights) {
@@ -70,12 +89,17 @@ std::string without_seen_images(std::string weights) {
 
 template <class Ask>
 auto Grid::persist(const Ask& ask) {
-  return RetryPolicy(address()).persist(ask);
+  return RetryPolicy(address(), longest_outage_).persist([&] {
+    needs_answer_ = false;
+    throw_if_recalled();
+    return ask();
+  });
 }
 
-Grid::Grid(const std::filesystem::path& invitation)
+Grid::Grid(const std::filesystem::path& invitation, bool workers_only)
     : file_(invitation),
       invited_(http::read_invitation(invitation)),
+      owner_computes_(!workers_only),
       link_(invited_.address, invited_.token) {
   if (!invited_.of_grid || !address().starts_with("https://")) {
     throw Error(Errc::refused, file_.string() +
@@ -83,6 +107,7 @@ Grid::Grid(const std::filesystem::path& invitation)
                                    "operator writes one with fragagg invite");
   }
   know_grid(invited_);
+  link_.end_if([this] { return stop_requested() || (is_recalled_ && !needs_answer_); });
   try {
     link_.owner();
   } catch (const http::AnswerError& error) {
@@ -110,9 +135,30 @@ Precision Grid::expect_features(Precision wanted) {
   return chosen;
 }
 
-// Workers that are started together arrive one by one, so the first is not taken for all.
+void Grid::throw_if_recalled() const {
+  throw_if_stopped();
+  if (is_recalled_) throw Error(Errc::interrupted, "the job is no longer needed");
+}
+
+void Grid::pause(std::chrono::milliseconds time) const {
+  for (; time.count() > 0; time -= kLookAtOtherThreadEvery) {
+    wait_for_stop(kLookAtOtherThreadEvery);
+    throw_if_recalled();
+  }
+}
+
+std::map<std::string, std::string> Grid::wrong_workers() {
+  const std::lock_guard lock(mutex_);
+  return findings_.wrong;
+}
+
 std::int64_t Grid::workers() {
-  if (computes_here_) return 1;
+  return computes_here_ ? 1 : await_workers(true);
+}
+
+// Workers that are started together arrive one by one, so an idle owner does not take the first for
+// all.
+std::int64_t Grid::await_workers(bool is_idle) {
   constexpr std::chrono::minutes kRemindEvery{10};
   constexpr std::chrono::seconds kGatherFor{3};
   std::uint64_t resting = 0;
@@ -129,22 +175,25 @@ std::int64_t Grid::workers() {
     return json_get<std::int64_t>(owner, "workers", address()) + (pip_counts ? pip : 0);
   };
   std::int64_t present = count(), before = present;
-  for (std::chrono::steady_clock::time_point next_note{}; present == 0 || present > before;) {
+  for (std::chrono::steady_clock::time_point next_note{};
+       present == 0 || (is_idle && present > before);) {
     if (const auto now = std::chrono::steady_clock::now(); present == 0 && now >= next_note) {
       next_note = now + kRemindEvery;
-      tell_status("no worker that can take this work is connected to " + address() +
-                  (pip > 0 ? about_pip : "") +
-                  (resting > 0 ? " (" + std::to_string(resting) +
-                                     " resting; fragtrain status --grid says why)"
-                               : "") +
-                  ", so it waits. Start fragtrain worker" +
-                  (suits_pip_workers_ ? " or python -m fragworker" : "") +
-                  " with the workers' invitation, or leave out --invitation to compute here");
+      tell_status(
+          "no worker that can take this work is connected to " + address() +
+          (pip > 0 ? about_pip : "") +
+          (resting > 0
+               ? " (" + std::to_string(resting) + " resting; fragtrain status --grid says why)"
+               : "") +
+          (is_idle ? ", so it waits" : ", so this machine computes alone until one comes") +
+          ". Start fragtrain worker" + (suits_pip_workers_ ? " or python -m fragworker" : "") +
+          " with the workers' invitation" +
+          (is_idle ? ", or leave out --invitation to compute here" : ""));
     }
-    if (wait_for_stop(present == 0 ? kLookAtJobEvery : kGatherFor)) throw_if_stopped();
+    pause(present == 0 ? kLookAtJobEvery : kGatherFor);
     before = std::exchange(present, count());
   }
-  return std::max<std::int64_t>(1, present - std::ssize(findings_.wrong));
+  return std::max<std::int64_t>(1, present - std::ssize(wrong_workers()));
 }
 
 std::optional<std::vector<rounds::Link>> Grid::links() {
@@ -159,7 +208,7 @@ std::optional<std::vector<rounds::Link>> Grid::links() {
     // Workers measure only while no job runs.
     if (links.size() == owner["links"].size() || std::chrono::steady_clock::now() > until)
       return links;
-    if (wait_for_stop(kLookAtJobEvery)) throw_if_stopped();
+    pause(kLookAtJobEvery);
   }
 }
 
@@ -196,6 +245,27 @@ void Grid::remove(std::int64_t job) {
   }
 }
 
+void Grid::remove_computed() {
+  if (computed_) remove(*computed_);
+  computed_.reset();
+}
+
+// It stays until the next one has arrived, or its copy would go with it.
+void Grid::retire_running() {
+  if (!running_) return;
+  remove_computed();
+  computed_ = std::exchange(running_, {});
+}
+
+void Grid::discard_unread_copy() {
+  if (!unread_) return;
+  persist([&] {
+    link_.remove_unread_data(*unread_);
+    return true;
+  });
+  unread_.reset();
+}
+
 void Grid::host(const GridData& data, std::uint64_t bytes_of_job) {
   const DatasetFolder& copy = *data.copy();
   const std::string& id = copy.catalog().id();
@@ -203,6 +273,7 @@ void Grid::host(const GridData& data, std::uint64_t bytes_of_job) {
   std::uint64_t bytes = 0;
   for (const DatasetFile* file : files) bytes += file->reader->size();
 
+  if (unread_ != id) discard_unread_copy();
   const Json owner = link_.owner();
   const auto number = [&](const Json& json, const char* key) {
     return json_get_or<std::uint64_t>(json, key, 0, address());
@@ -226,9 +297,14 @@ void Grid::host(const GridData& data, std::uint64_t bytes_of_job) {
         ", where its operator and workers can read them. Their names stay here");
   }
   if (there == bytes) return;
-  Progress progress("send", bytes, "bytes");
-  for (const DatasetFile* file : files)
-    link_.send_data(id, file->name, *file->reader, [&](std::uint64_t some) { progress.add(some); });
+  unread_ = id;
+  std::optional<Progress> progress;
+  if (shows_progress_) progress.emplace("send", bytes, "bytes");
+  for (const DatasetFile* file : files) {
+    link_.send_data(id, file->name, *file->reader, [&](std::uint64_t some) {
+      if (progress) progress->add(some);
+    });
+  }
 }
 
 std::int64_t Grid::submit(const GridData& data, rounds::JobSpec job, const std::string& weights) {
@@ -236,31 +312,32 @@ std::int64_t Grid::submit(const GridData& data, rounds::JobSpec job, const std::
   job.dataset = data.catalog().id();
   job.hosted = data.copy() != nullptr;
   job.mirrors = data.mirrors();
-  running_ = persist([&] {
+  const std::int64_t number = persist([&] {
     if (job.hosted) host(data, bytes_to_keep(job, weights.size()));
     const std::optional<Json> before = job_named(name);
-    const std::int64_t number = link_.submit(job, Turn::in_queue, weights.size());
-    for (const auto& [worker, why] : findings_.wrong) link_.bar(number, worker, why);
-    send_first_weights(link_, number, weights);
+    needs_answer_ = true;  // or nobody would know of the job
+    const std::int64_t made = link_.submit(job, Turn::in_queue, weights.size());
+    needs_answer_ = false;
+    running_ = made;
+    unread_.reset();
+    for (const auto& [worker, why] : wrong_workers()) link_.bar(made, worker, why);
+    send_first_weights(link_, made, weights);
     // Only now, or the copy would go with it.
     if (before && before->at("job") != computed_.value_or(0)) remove(before->at("job"));
-    return number;
+    return made;
   });
-  if (const auto last = std::exchange(computed_, {})) remove(*last);
-  return *running_;
+  remove_computed();
+  return number;
 }
 
-void Grid::bar(std::int64_t job, const std::string& worker) {
-  persist([&] {
-    link_.bar(job, worker, findings_.wrong.at(worker));
-    return true;
-  });
-}
-
-void Grid::collect(std::int64_t job, Deliveries& deliveries) {
+void Grid::collect(std::int64_t job, std::set<std::int64_t>& collected) {
   for (const DonePart& done : persist([&] { return link_.computed_parts(job); })) {
-    const auto fetch = [&] { return persist([&] { return link_.computed(job, done.part); }); };
-    if (deliveries.add(done, fetch)) bar(job, done.worker);
+    if (!collected.insert(done.part).second) continue;
+    std::string file;
+    if (!wrong_workers().contains(done.worker))
+      file = persist([&] { return link_.computed(job, done.part); });
+    const std::lock_guard lock(mutex_);
+    arrivals_.push_back({job, done, std::move(file)});
   }
 }
 
@@ -272,9 +349,10 @@ bool Grid::is_beyond_workers(const rounds::JobStatus& status) {
   return true;
 }
 
-// Without `deliveries`, it is a job that trains.
-rounds::JobStatus Grid::follow(std::int64_t job, Deliveries* deliveries, const std::string& phase) {
-  const bool computes = deliveries != nullptr;
+// Without a `phase`, it is a job that computes.
+rounds::JobStatus Grid::follow(std::int64_t job, const std::string& phase) {
+  const bool computes = phase.empty();
+  std::set<std::int64_t> collected;
   std::optional<Progress> progress;
   std::int64_t shown = 0;
   bool had_worker = true;
@@ -284,85 +362,157 @@ rounds::JobStatus Grid::follow(std::int64_t job, Deliveries* deliveries, const s
     for (const std::string& line : news.lines(status)) tell_status(name + ": " + line);
     if (status.state == "open" && std::exchange(had_worker, has_a_worker(status)) && !had_worker)
       tell_status(name + " waits, because no worker is connected to " + address());
-    // An aggregator forgets its bars when it restarts.
+    // Also after a restart, at which an aggregator forgets its bars.
+    const auto wrong = wrong_workers();
     for (const auto& one : status.workers) {
-      if (status.state == "open" && one.state != "gone" && one.failure.empty() &&
-          findings_.wrong.contains(one.name))
-        bar(job, one.name);
+      if (status.state != "open" || one.state == "gone" || !one.failure.empty() ||
+          !wrong.contains(one.name))
+        continue;
+      persist([&] {
+        link_.bar(job, one.name, wrong.at(one.name));
+        return true;
+      });
     }
 
     const rounds::RoundTotals totals = totals_of(status);
     const std::int64_t done = computes ? totals.taken : totals.closed;
-    if (!progress) {
+    if (!progress && shows_progress_) {
       shown = done;  // by an earlier command, which must not count for the rate
       progress.emplace(computes ? name : phase,
                        static_cast<std::uint64_t>((computes ? status.nodes : status.rounds) - done),
                        computes ? "parts" : "rounds");
     }
-    if (computes && done > static_cast<std::int64_t>(deliveries->size())) collect(job, *deliveries);
-    progress->add(static_cast<std::uint64_t>(std::max<std::int64_t>(0, done - shown)));
+    if (computes && done > std::ssize(collected)) collect(job, collected);
+    if (progress)
+      progress->add(static_cast<std::uint64_t>(std::max<std::int64_t>(0, done - shown)));
     shown = std::max(shown, done);
     if (status.state == "finished") return status;
-    if (wait_for_stop(kLookAtJobEvery)) throw_if_stopped();
+    pause(kLookAtJobEvery);
   }
 }
 
-bool Grid::rejoin(const std::string& name, const PartTaker& taker) {
-  const std::optional<Json> job = persist([&] { return job_named(name); });
-  if (!job || job->at("state") == "awaiting_weights" || job->at("job") == computed_.value_or(0))
-    return false;
-  running_ = job->at("job").get<std::int64_t>();
-  Deliveries deliveries(*running_, taker, findings_);
-  const rounds::JobStatus status = follow(*running_, &deliveries);
-  deliveries.finish();
-  if (const auto last = std::exchange(computed_, std::exchange(running_, {}))) remove(*last);
-  if (job->at("stopped") != true && !is_beyond_workers(status)) require_not_stopped(status);
-  return !status.stopped;
+// Runs `errand` on the second thread, until it has ended or `meanwhile` has nothing left to do.
+// Returns the number of parts that were dropped.
+std::size_t Grid::attend(const std::function<void()>& errand, const PartTaker& taker,
+                         const Meanwhile& meanwhile) {
+  std::optional<Deliveries> deliveries;
+  const auto judge_arrivals = [&] {
+    const std::lock_guard lock(mutex_);
+    for (Arrival& one : std::exchange(arrivals_, {})) {
+      if (!deliveries) deliveries.emplace(one.job, taker, findings_);
+      deliveries->add(one.done, std::move(one.file));
+    }
+  };
+  shows_progress_ = !meanwhile;
+  std::future<void> away = std::async(std::launch::async, errand);
+  const auto recall = [&] {
+    is_recalled_ = true;
+    away.wait();
+    is_recalled_ = needs_answer_ = false;
+    shows_progress_ = true;
+    arrivals_.clear();
+  };
+  bool has_ended = false;
+  try {
+    const auto patience = meanwhile ? std::chrono::milliseconds(0) : kLookAtOtherThreadEvery;
+    do {
+      has_ended = away.wait_for(patience) == std::future_status::ready;
+      judge_arrivals();
+    } while (!has_ended && (!meanwhile || meanwhile(deliveries ? deliveries->held()
+                                                               : std::vector<std::int64_t>())));
+  } catch (...) {
+    recall();
+    throw;
+  }
+  recall();
+  try {
+    away.get();
+  } catch (const Error& error) {
+    const bool is_down = error.code() == Errc::unavailable;
+    if (!meanwhile || (!is_down && error.code() != Errc::interrupted)) throw;
+    throw_if_stopped();
+    computes_here_ = is_down;
+    if (is_down) tell_status(error.what() + std::string("; this machine computes the rest"));
+  }
+  return deliveries ? deliveries->finish() : 0;
 }
 
-bool Grid::compute(const GridData& data, const GridWork& work, const PartTaker& taker) {
+// If the owner computes, a new job for the rest takes the place of that one.
+void Grid::rejoin(const std::string& name, const PartTaker& taker) {
+  const std::optional<Json> job = persist([&] { return job_named(name); });
+  if (!job || job->at("job") == computed_.value_or(0)) return;
+  const auto number = job->at("job").get<std::int64_t>();
+  running_ = number;
+  std::optional<rounds::JobStatus> status;
+  const auto errand = [&] {
+    std::set<std::int64_t> collected;
+    owner_computes_ ? collect(number, collected) : void(status = follow(number));
+  };
+  if (job->at("state") != "awaiting_weights") attend(errand, taker, {});
+  retire_running();
+  if (status && job->at("stopped") != true && !is_beyond_workers(*status))
+    require_not_stopped(*status);
+}
+
+bool Grid::compute(const Order& order, const PartTaker& taker, const Meanwhile& meanwhile) {
   if (computes_here_) return false;
-  constexpr double kPatience = 3, kShortestDeadline = 15;
-  rounds::JobSpec job;
-  job.name = work.name;
-  job.model = work.model;
-  job.module_sha256 = work.module_sha256;
-  job.nodes = std::ssize(work.compute.parts);
-  job.quorum = 1;
-  job.deadline_s = std::max(kShortestDeadline, kPatience * work.seconds_of_part);
-  job.rule = rounds::complete({});
-  job.compute = work.compute;
-  job.calls = work.calls;
-  job.continued = true;
-  const std::int64_t number =
-      submit(data, job, work.weights.empty() ? stand_in_for_weights() : work.weights);
-  Deliveries deliveries(number, taker, findings_);
-  const rounds::JobStatus status = follow(number, &deliveries);
-  const std::size_t dropped = deliveries.finish();
-  computed_ = std::exchange(running_, {});
-  if (is_beyond_workers(status)) return false;
-  require_not_stopped(status);
+  const bool is_idle = !owner_computes_ || !meanwhile;
+  std::optional<rounds::JobStatus> status;
+  const auto errand = [&] {
+    const auto [data, work] = order(await_workers(is_idle));
+    const std::string none = stand_in_for_weights();
+    status = follow(submit(data, job_for(work), work.weights.empty() ? none : work.weights));
+  };
+  const std::size_t dropped = attend(errand, taker, is_idle ? Meanwhile() : meanwhile);
+  if (computes_here_) return false;
+  try {
+    if (running_ && !status) link_.control(*running_, "stop", "its owner has computed the rest");
+  } catch (const Error& error) {
+    if (error.code() == Errc::interrupted) throw;  // else its removal will stop it
+  }
+  retire_running();
+  if (!status) return dropped > 0;
+  if (is_beyond_workers(*status)) return false;
+  require_not_stopped(*status);
   return dropped > 0;
 }
 
-std::string Grid::train(const GridData& data, const rounds::JobSpec& job,
-                        const std::string& weights, const std::string& phase) {
+std::string Grid::train(const GridData& data, const rounds::JobSpec& job, std::string weights,
+                        const std::string& phase) {
   if (trained_) computed_ = std::exchange(trained_, {});
   const std::optional<Json> before = persist([&] { return job_named(job.name); });
   if (before && before->at("state") != "awaiting_weights" && before->at("stopped") != true) {
     running_ = before->at("job").get<std::int64_t>();
-    if (const auto last = std::exchange(computed_, {})) remove(*last);
+    remove_computed();
   } else {
+    mark_published_tensors(weights);
     submit(data, job, weights);
   }
-  const rounds::JobStatus status = follow(running_.value(), nullptr, phase);
+  const rounds::JobStatus status = follow(running_.value(), phase);
   trained_ = std::exchange(running_, {});
   require_not_stopped(status);
   return persist([&] { return link_.weights(status.weights); });
 }
 
+// An owner who has all results does not wait long for an aggregator that is down.
 void Grid::finish() {
-  if (const auto last = std::exchange(computed_, {})) remove(*last);
+  constexpr std::chrono::seconds kBriefOutage{5};
+  if (!owner_computes_ || trained_) return tidy();
+  const auto usual = std::exchange(longest_outage_, kBriefOutage);
+  try {
+    tidy();
+  } catch (const Error& error) {
+    if (error.code() != Errc::unavailable) throw;
+    tell_warning("the grid may still have its copy of the images: " + std::string(error.what()));
+  }
+  longest_outage_ = usual;
+}
+
+void Grid::tidy() {
+  retire_running();
+  if (!computed_ && !trained_ && hosted_.empty()) return;
+  remove_computed();
+  discard_unread_copy();
   const Json copies = json_get<Json>(persist([&] { return link_.owner(); }), "copies", address());
   std::erase_if(hosted_, [&](const auto& one) { return copies.contains(one.first); });
   if (!hosted_.empty()) tell_status("the grid has deleted its copy of the images");

@@ -9,18 +9,18 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
-#include "libfrag/image/encode_tiff.h"
+#include "libfrag/image/encode.h"
 #include "libfrag/ingest/cut/store_writer.h"
 #include "trainer/data/feature_entries.h"
-#include "trainer/grid/part_sizes.h"
 #include "trainer/nn/network.h"
 
 namespace frag::trainer {
 namespace {
 
-// These keep a job's description below the aggregator's limit, and its answers within the memory.
-constexpr std::uint64_t kMostBytesOfOrders = 800'000, kMostBytesOfLoad = std::uint64_t{1} << 30;
+// These keep a job's description below the aggregator's limit, and its pixels within the memory.
+constexpr std::uint64_t kMostBytesOfOrders = 800'000, kMostBytesOfLoad = std::uint64_t{512} << 20;
 // A job is removed only after the next one has arrived.
 constexpr std::uint64_t kLoadsInQuota = 4;
 
@@ -29,65 +29,6 @@ Image parcel_in(const SourceStore& store, const Json& entry) {
 }
 
 }  // namespace
-
-// The dataset of one job. Its pixels are not compressed, since the owner would be slower at that
-// than a network is at sending them.
-class GridParcels::Load {
- public:
-  Load() {
-    make_folders(path_ / "store");
-    tables_.decoder = Decoder::v3;
-    tables_.recipe.fit = Fit::whole;
-    tables_.recipe.angles = "0";
-    tables_.angles = tables_.recipe.make_angles();
-    tables_.classes = {"parcel"};
-    tables_.anonymous = true;
-  }
-
-  // Returns its entry.
-  Json add(const Parcel& parcel, const std::string& name, const std::string& marks) {
-    const Image stored = stored_parcel(parcel.pixels);
-    const std::string packed = stored.packed();
-    const std::string file =
-        encode_tiff({stored.width(), stored.height(), 1, 8, {packed.begin(), packed.end()}});
-    Source row;
-    row.name = row.group = name;
-    row.split = "test";
-    row.width = stored.width();
-    row.height = stored.height();
-    row.pixels = pixel_digest(stored);
-    row.fragments = 1;
-    row.file.bytes = file.size();
-    row.file.sha256 = sha256_hex(file);
-    store_.add(file, ".tif", row.file);
-    Json entry = entry_of_parcel(parcel, static_cast<std::uint32_t>(tables_.sources.size()));
-    entry["name"] = name;
-    tables_.sources.push_back(row);
-    std::ranges::move(split_text(marks, ' '), std::inserter(marks_, marks_.end()));
-    bytes_ += file.size() + parcel.result_bytes;
-    order_bytes_ += entry.dump().size() + 1;
-    return entry;
-  }
-
-  bool is_full(std::uint64_t most) const {
-    return bytes_ >= most || order_bytes_ >= kMostBytesOfOrders;
-  }
-
-  GridData finish(const std::vector<std::filesystem::path>& originals) {
-    store_.finish();
-    tables_.labels->seal();
-    write_metadata(path_, tables_);
-    return {std::make_unique<const DatasetFolder>(path_), originals, marks_};
-  }
-
- private:
-  const PrivateFolder folder_;
-  const std::filesystem::path path_ = folder_.path() / kFolderOfCopy;
-  Tables tables_;
-  StoreWriter store_{path_, {}, [this](const Shard& shard) { tables_.shards.push_back(shard); }};
-  Marks marks_;
-  std::uint64_t bytes_ = 0, order_bytes_ = 0;
-};
 
 GridParcels::GridParcels(Grid& grid, ParcelModel& model, const ModelCard& card, Task task)
     : grid_(grid),
@@ -99,63 +40,82 @@ GridParcels::GridParcels(Grid& grid, ParcelModel& model, const ModelCard& card, 
             .weights = without_seen_images(model.weights()),
             .model = card.model,
             .module_sha256 = card.module_sha256,
-            .calls = model.calls()} {
+            .calls = model.calls(),
+            .published = card.seen.published} {
   work_.compute.common["precision"] = static_cast<int>(task_.precision);
   grid_.expect_prediction(!work_.calls.is_null());
 }
 
-GridParcels::~GridParcels() = default;
-
-void GridParcels::add(const std::string& key, const Parcel& parcel, const std::string& marks,
-                      Take take) {
+void GridParcels::add(const std::string& key, Parcel parcel, const std::string& marks, Take take) {
+  constexpr std::uint64_t kBytesOfNames = 1024;
   const std::string name = xxh3_128_hex(key + parcel.order.dump());
-  if (waiting_.contains(name)) return;  // a file that was named twice
-  if (!load_) load_ = std::make_unique<Load>();
-  waiting_[name] = {load_->add(parcel, name, marks), parcel.seconds, parcel.result_bytes,
-                    std::move(take)};
-  if (load_->is_full(most_bytes_)) flush();
+  const std::size_t number = load_.pieces.size();
+  if (!load_.numbers.emplace(name, number).second) return;  // a file that was named twice
+  Json entry = entry_of_parcel(parcel, static_cast<std::uint32_t>(number));
+  entry["name"] = name;
+  const Image& pixels = parcel.pixels;
+  load_.bytes += parcel.result_bytes + static_cast<std::uint64_t>(pixels.width() * pixels.height() *
+                                                                  pixels.pixel_bytes());
+  load_.order_bytes += entry.dump().size() + 1;
+  std::ranges::move(split_text(marks, ' '), std::inserter(load_.marks, load_.marks.end()));
+  load_.pieces.push_back({std::move(entry), parcel.seconds, kBytesOfNames + parcel.result_bytes});
+  load_.waiting.push_back({std::move(parcel.pixels), std::move(take)});
+  if (load_.bytes >= most_bytes_ || load_.order_bytes >= kMostBytesOfOrders) flush();
 }
 
-void GridParcels::divide() {
-  constexpr std::uint64_t kBytesOfHead = 4096, kBytesOfNames = 1024;
-  std::vector<double> seconds;
-  seconds.reserve(waiting_.size());
-  for (const auto& [name, one] : waiting_) seconds.push_back(one.seconds);
-  rounds::Computation& compute = work_.compute;
-  compute.parts.clear();
-  compute.result_bytes = 0;
-  auto next = waiting_.begin();
-  std::size_t count = 0;
-  for (const std::size_t end : ends_of_parts(seconds, grid_.workers())) {
-    Json& part = compute.parts.emplace_back(Json::array());
-    std::uint64_t bytes = kBytesOfHead;
-    for (; count < end; ++count, ++next) {
-      part.push_back(next->second.entry);
-      bytes += kBytesOfNames + next->second.result_bytes;
-    }
-    compute.result_bytes = std::max(compute.result_bytes, bytes);
+// On the grid's second thread, while the owner computes.
+std::unique_ptr<const DatasetFolder> GridParcels::write_copy(
+    const std::filesystem::path& folder) const {
+  make_folders(folder / "store");
+  Tables tables;
+  tables.decoder = Decoder::v3;
+  tables.recipe.fit = Fit::whole;
+  tables.recipe.angles = "0";
+  tables.angles = tables.recipe.make_angles();
+  tables.classes = {"parcel"};
+  tables.anonymous = true;
+  StoreWriter store(folder, {}, [&](const Shard& shard) { tables.shards.push_back(shard); });
+  for (std::size_t i = 0; i < load_.waiting.size(); ++i) {
+    grid_.throw_if_recalled();
+    const Image stored = stored_parcel(load_.waiting[i].pixels);
+    const std::string file = encode_png(stored);
+    Source row;
+    row.name = row.group = load_.pieces[i].entry.at("name").get<std::string>();
+    row.split = "test";
+    row.width = stored.width();
+    row.height = stored.height();
+    row.pixels = pixel_digest(stored);
+    row.fragments = 1;
+    row.file.bytes = file.size();
+    row.file.sha256 = sha256_hex(file);
+    store.add(file, ".png", row.file);
+    tables.sources.push_back(row);
   }
-  work_.seconds_of_part = std::max(kSecondsOfPart, std::ranges::max(seconds));
+  store.finish();
+  tables.labels->seal();
+  write_metadata(folder, tables);
+  return std::make_unique<const DatasetFolder>(folder);
 }
 
-// The job of a stopped command may have others too.
-std::map<std::string, ComputedPart> GridParcels::answers_in(const ComputedPart& part) const {
-  std::map<std::string, ComputedPart> answers;
+// Only those that are still awaited. The job of a stopped command may have others too.
+std::map<std::size_t, ComputedPart> GridParcels::answers_in(const ComputedPart& part) const {
+  std::map<std::size_t, ComputedPart> answers;
   for (const auto& [name, bytes] : part.blobs) {
     const std::size_t dot = name.find('.');
-    if (waiting_.contains(name.substr(0, dot)))
-      answers[name.substr(0, dot)].blobs[name.substr(dot + 1)] = bytes;
+    const auto known = load_.numbers.find(name.substr(0, dot));
+    if (known != load_.numbers.end() && load_.waiting[known->second].take)
+      answers[known->second].blobs[name.substr(dot + 1)] = bytes;
   }
   return answers;
 }
 
 // The digest of the answers chooses the place, so that no fault can stay clear of it.
-std::string GridParcels::check(const ComputedPart& part, const GridData& data) {
-  const std::map<std::string, ComputedPart> answers = answers_in(part);
+std::string GridParcels::check(const ComputedPart& part) {
+  const std::map<std::size_t, ComputedPart> answers = answers_in(part);
   if (answers.empty()) return {};
   try {
-    for (const auto& [name, answer] : answers)
-      model_.require_whole(waiting_.at(name).entry, answer);
+    for (const auto& [number, answer] : answers)
+      model_.require_whole(load_.pieces[number].entry, answer);
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input) throw;
     return error.what();
@@ -163,31 +123,44 @@ std::string GridParcels::check(const ComputedPart& part, const GridData& data) {
   Xxh3 digest;
   for (const auto& [name, bytes] : part.blobs) digest.update(bytes);
   const std::uint64_t choice = sha256_word(digest.hex());
-  const auto& [name, answer] =
+  const auto& [number, answer] =
       *std::next(answers.begin(), static_cast<std::ptrdiff_t>(choice % answers.size()));
-  const Json& entry = waiting_.at(name).entry;
-  return model_.fault_of(entry, parcel_in(data.store(), entry), answer, choice / answers.size());
+  return model_.fault_of(load_.pieces[number].entry, load_.waiting[number].pixels, answer,
+                         choice / answers.size());
 }
 
-// The parts of a faulty worker go to the others.
+void GridParcels::compute_here(std::span<const std::size_t> numbers) {
+  call_each(numbers.size(), model_.is_shared(), [&](std::size_t i) {
+    throw_if_stopped();
+    Waiting& one = load_.waiting[numbers[i]];
+    std::exchange(one.take, {})(model_.answer(load_.pieces[numbers[i]].entry, one.pixels));
+  });
+}
+
 void GridParcels::flush() {
-  constexpr int kMostAttempts = 3;
-  if (!load_) return;
-  const std::unique_ptr<Load> load = std::move(load_);
-  const GridData data = load->finish(task_.originals);
+  if (load_.pieces.empty()) return;
   const auto take = [this](const ComputedPart& part) {
-    for (const auto& [name, answer] : answers_in(part))
-      waiting_.extract(name).mapped().take(answer);
+    for (const auto& [number, answer] : answers_in(part))
+      std::exchange(load_.waiting[number].take, {})(answer);
   };
-  const PartTaker taker{take, [&](const ComputedPart& part) { return check(part, data); },
-                        name_of(task_.precision)};
-  grid_.rejoin(work_.name, taker);
-  for (int attempt = 0; attempt < kMostAttempts && !waiting_.empty(); ++attempt) {
-    divide();
+  const PartTaker taker{take, std::bind_front(&GridParcels::check, this), name_of(task_.precision)};
+  if (!std::exchange(has_rejoined_, true)) grid_.rejoin(work_.name, taker);
+  const PrivateFolder folder;
+  std::optional<GridData> data;
+  const auto pack = [&]() -> const GridData& {
+    if (!data)
+      data.emplace(write_copy(folder.path() / kFolderOfCopy), task_.originals, load_.marks);
     task_.before_sending();
-    if (!grid_.compute(data, work_, taker)) break;
-  }
-  waiting_.clear();
+    return *data;
+  };
+  share_work(grid_, work_,
+             {.pieces = load_.pieces,
+              .data = pack,
+              .is_done = [&](std::size_t i) { return !load_.waiting[i].take; },
+              .compute = std::bind_front(&GridParcels::compute_here, this),
+              .side_by_side = model_.is_shared()},
+             taker);
+  load_ = {};
 }
 
 ComputedPart compute_parcels(ParcelModel& model, const PartInput& input) {

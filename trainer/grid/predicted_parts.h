@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "trainer/grid/grid.h"
+#include "trainer/grid/shared_work.h"
 #include "trainer/model/parts/image_parts.h"
 
 namespace frag::trainer {
@@ -23,42 +23,45 @@ class GridParcels {
     Precision precision = Precision::full;
     Json common = Json::object();                    // what else a worker needs for the ParcelModel
     std::vector<std::filesystem::path> originals{};  // as in GridData
-    std::function<void()> before_sending = [] {};
+    std::function<void()> before_sending = [] {};    // on another thread
   };
 
   // The grid and the model must outlive it.
   GridParcels(Grid& grid, ParcelModel& model, const ModelCard& card, Task task);
-  ~GridParcels();
-  GridParcels(const GridParcels&) = delete;
-  GridParcels& operator=(const GridParcels&) = delete;
 
-  // Whenever there are enough for a job, it waits for their answers. `key` is unique, and `marks`
-  // are those of its image.
+  // Whenever there are enough for a job, it gets their answers. `key` is unique, and `marks` are
+  // those of its image. `take` may be called on any thread.
   using Take = std::function<void(const ComputedPart& answer)>;
-  void add(const std::string& key, const Parcel& parcel, const std::string& marks, Take take);
-  // Waits for all that were added.
+  void add(const std::string& key, Parcel parcel, const std::string& marks, Take take);
+  // Gets the answers of all that were added.
   void flush();
 
  private:
   struct Waiting {
-    Json entry;
-    double seconds = 0;
-    std::uint64_t result_bytes = 0;
-    Take take;
+    Image pixels;
+    Take take;  // empty once it has its answer
   };
-  class Load;
+  // The parcels of one job.
+  struct Load {
+    std::vector<WorkPiece> pieces;
+    std::vector<Waiting> waiting;                // for each of them
+    std::map<std::string, std::size_t> numbers;  // by name
+    Marks marks;
+    std::uint64_t bytes = 0, order_bytes = 0;
+  };
 
-  void divide();
-  std::map<std::string, ComputedPart> answers_in(const ComputedPart& part) const;
-  std::string check(const ComputedPart& part, const GridData& data);
+  std::unique_ptr<const DatasetFolder> write_copy(const std::filesystem::path& folder) const;
+  std::map<std::size_t, ComputedPart> answers_in(const ComputedPart& part) const;
+  std::string check(const ComputedPart& part);
+  void compute_here(std::span<const std::size_t> numbers);
 
   Grid& grid_;
   ParcelModel& model_;
   const Task task_;
   const std::uint64_t most_bytes_;  // of a job
   GridWork work_;
-  std::unique_ptr<Load> load_;
-  std::map<std::string, Waiting> waiting_;  // by name
+  Load load_;
+  bool has_rejoined_ = false;
 };
 
 ComputedPart compute_parcels(ParcelModel& model, const PartInput& input);

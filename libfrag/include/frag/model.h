@@ -118,6 +118,7 @@ struct PredictOptions {
   std::string part{};
   double default_pixel_size = 0;          // as `pixel_size`, but only for files that state none
   std::filesystem::path result_folder{};  // to write, for `fragtrain study`; empty: none
+  bool workers_only = false;  // with an invitation, this machine does not compute beside the grid
 };
 
 // A larger image gets no map in memory, but a warning. A map of probabilities may have four times
@@ -280,7 +281,8 @@ struct TrainOptions {
   std::string command{};
   std::string title{};              // of the report; empty: `output`
   std::filesystem::path colours{};  // a table with the columns class and colour
-  bool warm_start = false;  // a network of pixels begins with that of the last run in `output`
+  bool warm_start = false;    // a network of pixels begins with that of the last run in `output`
+  bool workers_only = false;  // as in PredictOptions
 };
 
 struct TrainedModel {

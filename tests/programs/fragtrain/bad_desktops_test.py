@@ -16,6 +16,7 @@ from services import Service, until
 from standing_grid import StandingGrid, jobs, run, state_of
 
 ANNA = "--invitation anna.json"
+WORKERS = f"{ANNA} --workers-only"
 SETTINGS = "large.frag --from encoder --input 48 --threads 1 --precision full"
 
 
@@ -43,7 +44,7 @@ def check_noise(grid):
     honest.process.send_signal(signal.SIGSTOP)
     grid.callback(honest.process.send_signal, signal.SIGCONT)
     noisy = altered_worker(grid, "noisy", add_noise)
-    with Service("embed", f"fragtrain embed {SETTINGS} --features checked {ANNA}") as embed:
+    with Service("embed", f"fragtrain embed {SETTINGS} --features checked {WORKERS}") as embed:
         embed.says("the worker noisy computes wrong numbers")
         honest.process.send_signal(signal.SIGCONT)
         assert embed.process.wait() == 0
@@ -78,7 +79,7 @@ def check_failure(grid):
     Path("broken").write_text("it cannot be a cache")
     with (
         grid.worker("broken") as broken,
-        Service("embed", f"fragtrain embed {SETTINGS} --features alone {ANNA}") as embed,
+        Service("embed", f"fragtrain embed {SETTINGS} --features alone {WORKERS}") as embed,
     ):
         embed.says("the worker broken fails").says("this machine computes the rest")
         assert embed.process.wait() == 0

@@ -22,6 +22,7 @@ from standing_grid import StandingGrid, jobs, run, state_of
 from programs import BIN
 
 ANNA = "--invitation anna.json"
+WORKERS = f"{ANNA} --workers-only"
 FEATURES = "large.frag --from encoder --input 32 --threads 1 --precision full"
 EMBED = f"fragtrain embed {FEATURES}"
 AUTO = "fragtrain auto images --from vit.safetensors --input 32 --depths 1 --group (.*) --threads 1"
@@ -94,7 +95,7 @@ def held_in_a_part(worker):
 
 def check_features(grid):
     run(f"{EMBED} --features here")
-    with Service("embed", f"{EMBED} --features there {ANNA}") as embed:
+    with Service("embed", f"{EMBED} --features there {WORKERS}") as embed:
         embed.says("no worker")
         with grid.worker("w0") as killed, held_in_a_part(killed):
             killed.kill()
@@ -111,7 +112,7 @@ def check_features(grid):
 def check_predict():
     for model in "encoder", "heads":
         line = f"fragtrain predict {model} large.frag --threads 1 --split train"
-        assert run(f"{line} {ANNA}") == run(line)
+        assert run(f"{line} {WORKERS}") == run(line)
     assert not jobs() and not copies()
 
 
@@ -156,7 +157,7 @@ def check_sweep_with_small_inputs():
 
 
 def check_auto(grid, workers):
-    with Service("auto", f"{AUTO} {ANNA}") as auto:
+    with Service("auto", f"{AUTO} {WORKERS}") as auto:
         with LineByLine(*workers) as held:
             features = held.run_until(lambda: running("features"), "a job of features")
             assert features["state"] != "finished" and auto.runs()
@@ -191,7 +192,7 @@ def check_clusters():
     for script in "slurm/worker.sbatch", "htcondor/worker.sh invited desks.json --name slot":
         file, *words = script.split()
         with subprocess.Popen(["bash", manifests / file, *words], env=variables) as worker:
-            run(f"{EMBED} --features {Path(file).parent} --split val {ANNA}")
+            run(f"{EMBED} --features {Path(file).parent} --split val {WORKERS}")
         assert worker.returncode == 0
     assert "no task has come" in run("fragtrain worker --invitation desks.json --once --wait 0")
 
@@ -200,7 +201,7 @@ def check_quota(grid):
     grid.aggregator.stop()
     grid.aggregator.command += ["--quota", "10kB"]
     grid.start_aggregator()
-    assert "of your quota" in run(f"{EMBED} --features more {ANNA}", status=7)
+    assert "of your quota" in run(f"{EMBED} --features more {WORKERS}", status=7)
     assert not copies()
     grid.aggregator.stop()
     del grid.aggregator.command[-2:]

@@ -28,7 +28,7 @@ MODELS = {
     "filters": "mapper --group (.) --by-group out/groups.csv",
     "network": "network --region 9,3,2080,90",
 }
-ANNA = "--invitation anna.json"
+ANNA = "--invitation anna.json --workers-only"
 
 
 @samples.shared("network")

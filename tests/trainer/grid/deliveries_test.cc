@@ -25,7 +25,8 @@ struct Owner {
     ComputedPart part{
         .head = {{"number", number}, {"is_right", is_right}, {"precision", precision}}};
     part.set("features", std::vector{1.0F});
-    return deliveries.add({number, worker}, [&] { return write_part(part, {}); });
+    deliveries.add({number, worker}, write_part(part, {}));
+    return findings.wrong.contains(worker);
   }
 };
 
@@ -35,8 +36,10 @@ TEST_CASE("one wrong part costs a worker its earlier and later ones") {
   Owner owner;
   CHECK_FALSE(owner.get(0, "faulty", true));
   CHECK_FALSE(owner.get(1, "honest", true));
+  CHECK(owner.deliveries.held() == std::vector<std::int64_t>{0, 1});
   CHECK(owner.get(2, "faulty", false));
   CHECK(owner.get(3, "faulty", true));
+  CHECK(owner.deliveries.held() == std::vector<std::int64_t>{1});
   CHECK(owner.taken.empty());
   CHECK(owner.deliveries.finish() == 3);
   CHECK(owner.taken == std::vector<std::int64_t>{1});

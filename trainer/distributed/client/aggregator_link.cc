@@ -395,6 +395,12 @@ void AggregatorLink::send_data(const std::string& id, const std::string& name,
   lanes_.put(place, content, true).expect_ok(url_ + ": sending " + name);
 }
 
+void AggregatorLink::remove_unread_data(const std::string& id) {
+  ask([&] {
+    return client().remove(hosted_at(url_) + "/" + id + "?unread=1");
+  }).expect_ok(url_ + ": deleting a copy");
+}
+
 void AggregatorLink::remove(std::int64_t job) {
   const std::string number = std::to_string(job);
   ask([&] {

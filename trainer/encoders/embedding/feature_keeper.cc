@@ -146,10 +146,12 @@ void FeatureKeeper::keep(const std::vector<FeaturePlace>& places, std::span<cons
                 "there is no place for the features of the grid; name a folder with --features");
   }
   const auto width = static_cast<std::size_t>(network_.feature_count());
-  for (std::size_t i = 0; i < places.size(); ++i)
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    if (!store_->find(places[i]).empty()) continue;  // this machine was faster
     store_->add(places[i], rows.subspan(i * width, width));
+    ++computed_;
+  }
   store_->flush();
-  computed_ += places.size();
 }
 
 void FeatureKeeper::finish() {

@@ -39,6 +39,8 @@ class ImageParts {
 
   // False if the parts that were taken make this one needless.
   virtual bool needs(std::size_t /*part*/) const { return true; }
+  // Whether its result can do that to others. Such parts come first.
+  virtual bool decides(std::size_t /*part*/) const { return false; }
   // For each needed part, in ascending order.
   virtual void take(std::size_t part, const ComputedPart& result) = 0;
   // The share of the work so far that was passed over as even.

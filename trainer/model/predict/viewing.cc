@@ -161,6 +161,11 @@ bool Viewing::needs(std::size_t part) const {
          wanted_.features || !takes_shortcut(viewed_.scales[0], card_.views.shortcut);
 }
 
+bool Viewing::decides(std::size_t part) const {
+  return card_.views.shortcut && parts_[part].role == Role::of_class && parts_[part].scale == 0 &&
+         !wanted_.maps && !wanted_.features;
+}
+
 FragmentSet Viewing::render(const Part& part, std::span<const std::uint64_t> views) const {
   if (card_.views.empty()) return predictor_.render(picture_, views, 0);
   const Picture& scaled = scaled_[part.scale];

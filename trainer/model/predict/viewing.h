@@ -32,6 +32,7 @@ class Viewing final : public ImageParts {
   double seconds_of(std::size_t part) const override;
   ComputedPart compute(std::size_t part, Parcel* parcel) const override;
   bool needs(std::size_t part) const override;
+  bool decides(std::size_t part) const override;
   void take(std::size_t part, const ComputedPart& result) override;
   double passed_over() const override { return passed_views_ / taken_views_; }
 
