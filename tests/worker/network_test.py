@@ -22,11 +22,13 @@ import psutil
 import torch
 from fragworker import bits, devices, public_tensors, rehearsal
 from fragworker.batches import Batch, read_batch
-from fragworker.errors import BadInputError, GoneError, RefusedError
+from fragworker.errors import BadInputError, GoneError, RefusedError, UnavailableError
 from fragworker.features import compute_features
 from fragworker.network import Network
 from fragworker.operators import OPERATORS
+from fragworker.task import Task
 from fragworker.training import Rounder
+from fragworker.transfers import Transfers
 from fragworker.versions import Versions
 from fragworker.weights import Weights, write_result
 from torch import nn
@@ -275,6 +277,22 @@ def check_public_tensors():
         assert [saved(), saved()] == [0, 0]
 
 
+def check_slow_download():
+    """Its trouble ends when bytes flow again, and it goes on after its round has closed."""
+    task, troubles = Task({"task": "1", "weights": 0, "calls": {}}), []
+
+    def one_byte(_):
+        troubles.append(task.heartbeat()["trouble"])
+        task.why_over = "round 1 has ended"
+        return b"x"
+
+    answer = mock.Mock(status=206, headers={"Content-Range": "bytes 0-2/3"}, read1=one_byte)
+    answers = [UnavailableError("planted"), contextlib.nullcontext(answer)]
+    session, file = mock.Mock(open=mock.Mock(side_effect=answers)), bytearray(3)
+    Transfers(session, task).read_weights(file, [(0, 3)])
+    assert file == b"xxx" and troubles == ["planted", "planted", ""], troubles
+
+
 def check_order_of_features():
     means = [["mean.dim", "x", [2, 3]]]
     calls = {"format": 1, "lists": {"128": means, "256": means}, "input": {"bits": 16}}
@@ -297,4 +315,5 @@ if __name__ == "__main__":
     check_rest()
     check_steps()
     check_public_tensors()
+    check_slow_download()
     check_order_of_features()

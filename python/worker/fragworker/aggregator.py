@@ -32,13 +32,19 @@ class Aggregator:
         self._server, self.session = server, replace(server, token=joined["token"])
         self._link: Json = {}  # for every request for a task
         self._spent: Json = {}  # for the next one
+        self._next_probe = 0.0  # after one that has failed
 
     def next_offer(self, description: Json) -> Json:
         asked, body = time.monotonic(), description | self._link | self._spent
+        if asked < self._next_probe:
+            body["can"] = [word for word in body["can"] if word != "probe"]
         offer = persist(lambda: self.session.ask("POST", "/v1/tasks", body).expect_ok())
         self._spent = {}
         if offer.get("probe"):
-            self._link = {"link": measure_link(self.session)}
+            try:
+                self._link = {"link": measure_link(self.session)}
+            except WorkerError:  # it says nothing about the link
+                self._next_probe = time.monotonic() + 60
         elif offer["state"] == "wait":
             time.sleep(max(0, asked + 1 - time.monotonic()))
         return offer

@@ -68,6 +68,7 @@ class Task:
         self.why_over = ""
         self._lock = threading.Lock()
         self._troubles: dict[int, str] = {}  # of each thread
+        self._done = self._beats_with_progress = 0  # the latter in a row, since the last trouble
         self._counts = {"download_bytes": 0, "upload_bytes": 0, "steps": 0}
         self._seconds = {"download": 0.0, "compute": 0.0, "upload": 0.0}
         self._phase, self._since = "compute", time.monotonic()
@@ -80,6 +81,7 @@ class Task:
         """While the task is wanted. Meanwhile, the heartbeats tell the trouble."""
 
         def note(trouble: str) -> None:
+            self._beats_with_progress = 0
             self._troubles[threading.get_ident()] = trouble[:LONGEST_REASON]
             self.expect_wanted()
 
@@ -109,8 +111,13 @@ class Task:
         self._phase, self._since = phase, now
 
     def heartbeat(self) -> Json:
+        """A trouble is over once two heartbeats in a row have seen progress."""
+        before, self._done = self._done, sum(self._counts.values())
+        self._beats_with_progress = self._beats_with_progress + 1 if self._done > before else 0
+        if self._beats_with_progress >= 2:
+            self._troubles.clear()
         trouble = max(self._troubles.copy().values(), default="")
-        return {"trouble": trouble, "phase": self._phase, "done": sum(self._counts.values())}
+        return {"trouble": trouble, "phase": self._phase, "done": self._done}
 
     def spent(self) -> Json:
         seconds = {f"{phase}_s": round(sum_, 3) for phase, sum_ in self._seconds.items()}

@@ -13,7 +13,7 @@ from typing import TypeVar
 
 import xxhash
 
-from .errors import GoneError, RefusedError, UnavailableError
+from .errors import GoneError, RefusedError, UnavailableError, UnwantedError
 from .task import Task
 from .web import Answer, Json, Server, Upload, fill
 
@@ -80,7 +80,11 @@ class Transfers:
         def advance(count: int) -> None:
             nonlocal first
             first += count
-            self._task.count("download_bytes", count)
+            try:
+                self._task.count("download_bytes", count)
+            except UnwantedError:  # a slow link needs these weights to catch up by steps
+                if "compute" in self._task.lease:
+                    raise
 
         return self._task.persist(
             lambda: _read(self._session, path, first, file[first:end], advance)
@@ -138,7 +142,10 @@ class Transfers:
 
 
 def measure_link(session: Server) -> Json:
-    """Its bytes per second in each direction, and the seconds of a round trip."""
+    """Its bytes per second in each direction, and the seconds of a round trip.
+
+    A transfer that runs out of time counts as very slow. WorkerError if one fails.
+    """
     session, until = replace(session, timeout=PROBE_SECONDS), 0.0
 
     def check_time(_: int = 0) -> None:
@@ -159,6 +166,8 @@ def measure_link(session: Server) -> Json:
             _side_by_side(len(spans), [partial(move, *span) for span in spans])
             check_time()
         except UnavailableError:
+            if time.monotonic() < until:
+                raise
             return 2 * PROBE_SECONDS
         return time.perf_counter() - began
 
