@@ -35,7 +35,7 @@ TEST_CASE("more time gives more steps, until the labels have little more to teac
 
 TEST_CASE("a short training of pixels is not spread over many workers", "[map_plan]") {
   const auto job = [](double steps, std::int64_t workers) {
-    return plan_map_job({.scale = {2, 160}, .from = "", .steps = steps, .workers = workers},
+    return plan_map_job({.scale = {2, 160}, .from = "", .steps = steps, .workforce = {workers}},
                         "maps");
   };
   CHECK_THAT(job(1000, 4), Catch::Contains("nodes = 4") && Catch::Contains("shrink = 2"));
@@ -47,6 +47,6 @@ TEST_CASE("the results of a quorum have the fragments of one machine", "[map_pla
   const auto [workers, rounds, count] = GENERATE(
       table<int, std::string, std::string>({{1, "12", "600"}, {2, "60", "60"}, {4, "40", "60"}}));
   CHECK_THAT(
-      plan_map_job({.scale = {2, 160}, .from = "", .steps = 1200, .workers = workers}, "maps"),
+      plan_map_job({.scale = {2, 160}, .from = "", .steps = 1200, .workforce = {workers}}, "maps"),
       Catch::Contains("rounds = " + rounds + "\n") && Catch::Contains("count = " + count + "\n"));
 }

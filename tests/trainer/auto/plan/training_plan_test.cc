@@ -24,7 +24,7 @@ TrainingBudget budget_for(std::int64_t workers, std::int64_t edge = 200,
                         .weights = {{"model", model}, {"mirrors", {"http://m:1"}}},
                         .images = kImagesOfPlan,
                         .held_back = 500,
-                        .workers = workers};
+                        .workforce = {workers}};
   budget.encoder.transformer.patch = 14;
   return budget;
 }
@@ -45,7 +45,7 @@ TEST_CASE("a tuning takes the time that it is given, on any number of workers") 
   const TrainingBudget budget = budget_for(GENERATE(1, 2, 5));
   const double seconds = GENERATE(600, 1800, 7200);
   const JobSettings file = planned_job(budget, seconds);
-  CHECK(file.job.nodes == budget.workers);
+  CHECK(file.job.nodes == budget.workforce.workers);
   CHECK(training_seconds(budget, file.input.value(), fragments_in(file)) ==
         Approx(seconds).epsilon(0.03));
 }
