@@ -230,6 +230,7 @@ class SubmitOptions(typing.TypedDict, total=False):
     norm_limit: object
     pooling: object
     quorum: object
+    repeat_after: object
     rounds: object
     rule: object
     sample: object
