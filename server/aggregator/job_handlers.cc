@@ -193,7 +193,11 @@ Response Service::control_job(Request& request, const std::string& verb) {
   const rounds::JobRecord record = coordinate([&](rounds::Coordinator& c) { return c.job(job); });
   if (record.by_queue || (token && token->name != record.owner))
     why = "by " + who + (why.empty() ? "" : ": " + why);
-  if (verb == "stop") stop_job(job, why);
+  // The workers of a job that has done its work stay for the next one.
+  const bool is_done =
+      record.spec.compute && json_get_or<bool>(json, "done", false, "the request's body");
+  if (verb == "stop")
+    stop_job(job, why, is_done ? rounds::StopCause::rule : rounds::StopCause::other);
   const Json answer = coordinate([&](rounds::Coordinator& c) {
     if (verb == "pause") c.pause(job, why);
     if (verb == "resume") c.resume(job);

@@ -227,7 +227,7 @@ std::string Service::trouble_text(const std::exception& error) const {
 // A stop that would abandon a round first waits until computing its weights has succeeded or
 // failed. If it succeeds, the round is kept. The wait also keeps a running computation from writing
 // into the files of the next job.
-void Service::stop_job(std::int64_t job, const std::string& why) {
+void Service::stop_job(std::int64_t job, const std::string& why, rounds::StopCause cause) {
   std::unique_lock lock(mutex_);
   const bool settled = tried_.wait_for(lock, std::chrono::duration<double>(kLongestPoll), [&] {
     return stopping_ || !coordinator_.closes_last(job) || (!averaging_ && !trouble_.empty());
@@ -235,13 +235,13 @@ void Service::stop_job(std::int64_t job, const std::string& why) {
   if (!settled) throw http::try_later("the weights of the last round are being computed");
   if (stopping_) throw http::try_later("the aggregator is shutting down; its state is kept");
   const std::uint64_t changes = coordinator_.changes(), openings = coordinator_.openings();
-  stop_now(job, why);
+  stop_now(job, why, cause);
   wake(changes, openings);
 }
 
-void Service::stop_now(std::int64_t job, const std::string& why) {
+void Service::stop_now(std::int64_t job, const std::string& why, rounds::StopCause cause) {
   const std::vector<rounds::TaskRecord> queued = coordinator_.queued();
-  coordinator_.stop(job, why);
+  coordinator_.stop(job, why, cause);
   std::filesystem::remove(directory_.queued(job));
   for (const rounds::TaskRecord& task : queued) {
     if (store_.find_task(task.id)->state == rounds::TaskState::late) {

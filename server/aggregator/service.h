@@ -197,9 +197,11 @@ class Service {
   void start_queued(std::int64_t job);
   void average(const rounds::Closing& closing, std::unique_lock<std::mutex>& lock);
   std::string trouble_text(const std::exception& error) const;
-  void stop_job(std::int64_t job, const std::string& why);
+  void stop_job(std::int64_t job, const std::string& why,
+                rounds::StopCause cause = rounds::StopCause::other);
   // These need the mutex.
-  void stop_now(std::int64_t job, const std::string& why);
+  void stop_now(std::int64_t job, const std::string& why,
+                rounds::StopCause cause = rounds::StopCause::other);
   void review_jobs();
   rounds::StepFiles step_files(const rounds::Closing& closing) const;
 

@@ -236,7 +236,7 @@ std::optional<Json> Grid::job_named(const std::string& name) {
 void Grid::remove(std::int64_t job) {
   try {
     persist([&] {
-      if (link_.brief(job).state != "finished") link_.control(job, "stop", "it was replaced");
+      if (link_.brief(job).state != "finished") link_.end_as_done(job, "it was replaced");
       link_.remove(job);
       return true;
     });
@@ -260,7 +260,12 @@ void Grid::retire_running() {
 void Grid::discard_unread_copy() {
   if (!unread_) return;
   persist([&] {
-    link_.remove_unread_data(*unread_);
+    // An aggregator of 0.6.0 would delete the copy even if another command's job read it.
+    if (link_.owner().contains("links")) {
+      link_.remove_unread_data(*unread_);
+    } else {
+      tell_status("the grid deletes its unfinished copy of the images after a day");
+    }
     return true;
   });
   unread_.reset();
@@ -301,6 +306,11 @@ void Grid::host(const GridData& data, std::uint64_t bytes_of_job) {
   std::optional<Progress> progress;
   if (shows_progress_) progress.emplace("send", bytes, "bytes");
   for (const DatasetFile* file : files) {
+    // The last file completes the copy, of which a withdrawal or another command may have deleted
+    // the others meanwhile.
+    if (file == files.back() &&
+        number(link_.owner().at("copies"), id.c_str()) + file->reader->size() < bytes)
+      throw Error(Errc::unavailable, address() + " has lost a part of the copy of the images");
     link_.send_data(id, file->name, *file->reader, [&](std::uint64_t some) {
       if (progress) progress->add(some);
     });
@@ -316,7 +326,9 @@ std::int64_t Grid::submit(const GridData& data, rounds::JobSpec job, const std::
     if (job.hosted) host(data, bytes_to_keep(job, weights.size()));
     const std::optional<Json> before = job_named(name);
     needs_answer_ = true;  // or nobody would know of the job
+    unanswered_ = name;
     const std::int64_t made = link_.submit(job, Turn::in_queue, weights.size());
+    unanswered_.reset();
     needs_answer_ = false;
     running_ = made;
     unread_.reset();
@@ -465,13 +477,21 @@ bool Grid::compute(const Order& order, const PartTaker& taker, const Meanwhile& 
   };
   const std::size_t dropped = attend(errand, taker, is_idle ? Meanwhile() : meanwhile);
   if (computes_here_) return false;
-  try {
-    if (running_ && !status) link_.control(*running_, "stop", "its owner has computed the rest");
-  } catch (const Error& error) {
-    if (error.code() == Errc::interrupted) throw;  // else its removal will stop it
+  if (!status) {
+    const std::string failure = unless_down([this] {
+      if (running_) {
+        persist([&] {
+          link_.end_as_done(*running_, "its owner has computed the rest");
+          return true;
+        });
+      }
+      retire_running();
+    });
+    computes_here_ = !failure.empty();
+    if (computes_here_) tell_status(failure + "; this machine computes the rest");
+    return dropped > 0;
   }
   retire_running();
-  if (!status) return dropped > 0;
   if (is_beyond_workers(*status)) return false;
   require_not_stopped(*status);
   return dropped > 0;
@@ -495,21 +515,32 @@ std::string Grid::train(const GridData& data, const rounds::JobSpec& job, std::s
 }
 
 // An owner who has all results does not wait long for an aggregator that is down.
-void Grid::finish() {
+std::string Grid::unless_down(const std::function<void()>& work) {
   constexpr std::chrono::seconds kBriefOutage{5};
-  if (!owner_computes_ || trained_) return tidy();
   const auto usual = std::exchange(longest_outage_, kBriefOutage);
+  std::string failure;
   try {
-    tidy();
+    work();
   } catch (const Error& error) {
-    if (error.code() != Errc::unavailable) throw;
-    tell_warning("the grid may still have its copy of the images: " + std::string(error.what()));
+    if (error.code() == Errc::interrupted) throw;
+    failure = error.what();
   }
   longest_outage_ = usual;
+  return failure;
+}
+
+void Grid::finish() {
+  if (!owner_computes_ || trained_) return tidy();
+  if (const std::string failure = unless_down([this] { tidy(); }); !failure.empty())
+    tell_warning("the grid may still have its copy of the images: " + failure);
 }
 
 void Grid::tidy() {
   retire_running();
+  if (const auto name = std::exchange(unanswered_, {})) {
+    const std::optional<Json> job = persist([&] { return job_named(*name); });
+    if (job && job->at("state") == "awaiting_weights") remove(job->at("job"));
+  }
   if (!computed_ && !trained_ && hosted_.empty()) return;
   remove_computed();
   discard_unread_copy();

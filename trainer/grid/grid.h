@@ -122,6 +122,8 @@ class Grid {
   void collect(std::int64_t job, std::set<std::int64_t>& collected);
   std::size_t attend(const std::function<void()>& errand, const PartTaker& taker,
                      const Meanwhile& meanwhile);
+  // Returns why `work` has failed, or nothing.
+  std::string unless_down(const std::function<void()>& work);
   void tidy();
   bool is_beyond_workers(const rounds::JobStatus& status);
   template <class Ask>
@@ -137,6 +139,7 @@ class Grid {
   std::map<std::string, std::vector<std::filesystem::path>>
       hosted_;                         // the originals, by id of a copy
   std::optional<std::string> unread_;  // a copy that it has begun to send, and that has no job yet
+  std::optional<std::string> unanswered_;  // the name of a job that may have been submitted
   bool computes_here_ = false, suits_pip_workers_ = false;
 
   std::atomic<bool> is_recalled_ = false;   // the second thread should end

@@ -39,10 +39,12 @@ GridData::GridData(const std::vector<std::string>& places, const SourceStore& st
 }
 
 GridData::GridData(std::unique_ptr<const DatasetFolder> copy,
-                   std::vector<std::filesystem::path> originals, Marks marks)
+                   std::vector<std::filesystem::path> originals, Marks marks,
+                   std::function<void()> check)
     : original_(*copy),
       paths_(std::move(originals)),
       marks_(std::move(marks)),
+      check_(std::move(check)),
       copy_(std::move(copy)) {}
 
 void GridData::make_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
@@ -58,6 +60,7 @@ void GridData::make_copy(const DatasetFolder& dataset, const std::vector<CopiedS
 }
 
 void GridData::announce(const KnownCopy& place) const {
+  if (check_) check_();
   for (const std::filesystem::path& path : paths_) {
     Marks withdrawn = recorded_withdrawals(path, catalog().id());
     if (is_dataset_folder(path))

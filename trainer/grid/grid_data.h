@@ -4,6 +4,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -28,9 +29,9 @@ class GridData {
            const std::vector<std::string>& splits, const CopyOptions& options = {});
 
   // A copy that was made of these originals, as known_copies.h names them. `marks` would withdraw
-  // its images.
+  // its images. announce() also calls `check`, for withdrawals that no original records.
   GridData(std::unique_ptr<const DatasetFolder> copy, std::vector<std::filesystem::path> originals,
-           Marks marks);
+           Marks marks, std::function<void()> check = {});
 
   // What the workers see, and the numbers there of a source and a fragment of the original.
   const SourceStore& store() const { return copy_ ? *copy_ : original_; }
@@ -56,6 +57,7 @@ class GridData {
   const SourceStore& original_;
   std::vector<std::filesystem::path> paths_;
   Marks marks_;
+  std::function<void()> check_;
   std::vector<std::string> mirrors_;
   std::optional<PrivateFolder> private_;
   std::unique_ptr<const DatasetFolder> copy_;

@@ -149,8 +149,8 @@ void GridParcels::flush() {
   std::optional<GridData> data;
   const auto pack = [&]() -> const GridData& {
     if (!data)
-      data.emplace(write_copy(folder.path() / kFolderOfCopy), task_.originals, load_.marks);
-    task_.before_sending();
+      data.emplace(write_copy(folder.path() / kFolderOfCopy), task_.originals, load_.marks,
+                   task_.before_sending);
     return *data;
   };
   share_work(grid_, work_,

@@ -72,8 +72,12 @@ class Mirrors:
 
     def look(self, mirror: Server, dataset: str) -> None:
         """As libfrag/fetch/withdrawals.cc: without a newer version, all its datasets count."""
+        newest = f"/files/dataset.json?newest={dataset}"
         with contextlib.suppress(WorkerError):
-            answers = [mirror.ask("GET", f"/files/dataset.json?newest={dataset}")]
+            try:
+                answers = [mirror.ask("GET", newest)]
+            except UnavailableError:  # a connection that was kept may have died in silence
+                answers = [mirror.ask("GET", newest)]
             if answers[0].status == 409:
                 for other in mirror.ask("GET", "/v1/datasets").json.get("datasets", []):
                     answers.append(mirror.ask("GET", f"/files/dataset.json?dataset={other['id']}"))

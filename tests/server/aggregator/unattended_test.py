@@ -4,7 +4,7 @@
 import shutil
 
 from fragagg_process import job, weights_file
-from invited_grid import DATASET, WEIGHTS, InvitedGrid, until
+from invited_grid import COMPUTE, DATASET, WEIGHTS, InvitedGrid, until
 
 QUEUE = "?queue=1"
 
@@ -113,8 +113,19 @@ def check_tensors(grid):
         grid.call("anna", "POST", f"/v1/jobs/{number}/stop", {})
 
 
+def check_sequel(grid):
+    """If its owner has computed the rest of a job, the workers stay for that owner's next one."""
+    for is_done, told in (True, "wait"), (False, "finished"):
+        number, session = grid.start(query=QUEUE, compute=COMPUTE, continued=True), grid.join()
+        assert grid.task(session)
+        grid.call("anna", "POST", f"/v1/jobs/{number}/stop", {"done": is_done})
+        assert grid.call(session, "POST", "/v1/tasks", {"wait_s": 0})["state"] == told
+        grid.call("anna", "DELETE", f"/v1/jobs/{number}")
+
+
 def main():
-    for check in check_quota, check_revoked_owner, check_identity, check_failures, check_tensors:
+    checks = check_quota, check_revoked_owner, check_identity, check_failures, check_tensors
+    for check in (*checks, check_sequel):
         with InvitedGrid() as grid:
             check(grid.open("--quota", "20kB"))
 

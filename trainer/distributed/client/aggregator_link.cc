@@ -322,6 +322,12 @@ std::string AggregatorLink::control(std::int64_t job, const std::string& what,
   return json_get<std::string>(json, "state", doing);
 }
 
+void AggregatorLink::end_as_done(std::int64_t job, const std::string& reason) {
+  ask([&] {
+    return client().post_json(at(path_of_job(job, "/stop")), {{"reason", reason}, {"done", true}});
+  }).expect_ok(url_ + ": job " + std::to_string(job) + ": stop");
+}
+
 rounds::JobStatus AggregatorLink::status(std::optional<std::int64_t> job) {
   const std::string what = url_ + ": status";
   const std::string path = job ? path_of_job(*job) : "/v1/status";

@@ -136,6 +136,9 @@ class AggregatorLink {
   // `what` is "pause", "resume" or "stop". Returns the job's new state, whose status shows
   // `reason`. Throws Errc::refused if the job's state does not allow it.
   std::string control(std::int64_t job, const std::string& what, const std::string& reason);
+  // Stops the job. One that computes counts as done, so its workers wait for its owner's next.
+  void end_as_done(std::int64_t job, const std::string& reason);
+
   // The status of `job`, default: the one that started last. Parts unchanged since the last call
   // are not sent again.
   rounds::JobStatus status(std::optional<std::int64_t> job = std::nullopt);
