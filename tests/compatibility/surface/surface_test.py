@@ -46,6 +46,7 @@ UNSTEADY = re.compile(
     r"""
     json\ .*:\ \S*\.(progress|seconds_left|fraction)(\.|\ (?!null))
     | json\ frag\ laboratory\ .*\.task\.(state\ =|curves|output)
+    | json\ frag\ laboratory\ log:\ \[\]\.state\ =
     | json\ .*grid:\ \.workers\[\]\.state\ =\ "(working|waiting|gone)"
     | json\ fragagg\ GET\ /healthz:\ \.warnings\.workers
     | json\ fragtrain\ serve.*(figures\.|(warnings|notes)\[\])
