@@ -25,7 +25,7 @@ void finish(Change& change, JobRecord& job, const std::string& why);
 
 // Why a job ends before its last round.
 enum class StopCause {
-  rule,   // its own stop rule: the job did what it should
+  rule,   // its own stop rule, or its owner has all parts: the job did what it should
   other,  // a user, or results that are all refused
 };
 
