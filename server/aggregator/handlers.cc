@@ -340,8 +340,13 @@ Response Service::put_result(Request& request) {
 
 Response Service::result_offset(Request& request) {
   const std::int64_t worker = require_worker(request, kWorker);
-  const std::string name = upload_name(worker, request.captures.at("task"));
-  return with_offset(200, Upload::kept_bytes(request, slots_, name));
+  const std::string& id = request.captures.at("task");
+  Response response =
+      with_offset(200, Upload::kept_bytes(request, slots_, upload_name(worker, id)));
+  const auto task = coordinate([&](rounds::Coordinator&) { return store_.find_task(id); });
+  if (task && task->worker == worker && task->state == rounds::TaskState::accepted)
+    response.headers.emplace_back("Upload-Accepted", "1");
+  return response;
 }
 
 Response Service::next_evaluation(Request& request) {

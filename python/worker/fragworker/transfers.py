@@ -109,7 +109,11 @@ class Transfers:
                 untried.remove(path)
                 first = 0
             elif first is None:
-                first = int(self._ask("HEAD", path).headers.get("Upload-Offset", 0))
+                kept = self._ask("HEAD", path)
+                if "Upload-Accepted" in kept.headers:  # only the answer was lost
+                    verdicts.append(kept)
+                    return False
+                first = int(kept.headers.get("Upload-Offset", 0))
             if first >= len(piece):
                 return False
             body = Upload(piece[first:], partial(self._task.count, "upload_bytes"))

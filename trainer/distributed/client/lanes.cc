@@ -45,11 +45,11 @@ std::optional<std::uint64_t> offset_in(const http::Answer& answer) {
   return std::max<std::int64_t>(0, parse_integer(header->second).value_or(0));
 }
 
-std::uint64_t kept_at(http::Client& client, const std::string& url) {
-  const http::Answer answer = client.head(url);
+http::Answer ask_what_is_kept(http::Client& client, const std::string& url) {
+  http::Answer answer = client.head(url);
   if (answer.status == 429 || answer.status >= 500)
     answer.expect_ok(url + ": asking how much of the upload arrived");
-  return offset_in(answer).value_or(0);
+  return answer;
 }
 
 // Sends a range of the file as an upload of its own, from `kept` on.
@@ -179,7 +179,9 @@ http::Answer Lanes::put(const std::string& url, const LeavingFile& file, bool re
   on_each(count, [&](std::size_t k, http::Client& client) {
     const std::uint64_t first = file.size * k / count, size = file.size * (k + 1) / count - first;
     const std::string place = count == 1 ? url : url + pieces + std::to_string(k);
-    const std::uint64_t kept = resumes ? kept_at(client, place) : 0;
+    if (resumes) answers[k] = ask_what_is_kept(client, place);
+    if (answers[k].headers.contains("upload-accepted")) return;  // only the answer was lost
+    const std::uint64_t kept = offset_in(answers[k]).value_or(0);
     if (count > 1 && kept == size) {
       answers[k].status = kAccepted;
       if (file.count) file.count(size);

@@ -69,6 +69,25 @@ TEST_CASE("an upload in pieces continues each of them, and never takes those of 
   CHECK(job.has(file));
 }
 
+TEST_CASE("a result is not sent again if only the answer to it was lost") {
+  AwaitingJob job;
+  const std::string file = weights_of_noise(1);
+  job.client.put(job.place, file).expect_ok("weights");
+  Lanes lanes({});
+  lanes.allow(GENERATE(1, 4));
+  const auto post = [&](const char* path, const Json& body) {
+    return lanes.first().post_json(job.aggregator.url(path), body).json(path);
+  };
+  lanes.set_bearer_token(post("/v1/workers", {{"name", "desk"}})["token"]);
+  const std::string task = post("/v1/tasks", Json::object())["lease"]["task"];
+  const std::uint64_t before = http::moved_so_far().sent;
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    const std::string place = job.aggregator.url("/v1/tasks/" + task + "/result");
+    CHECK(lanes.put(place, leaving(file), true).status == 200);
+    CHECK(http::moved_so_far().sent - before == file.size());
+  }
+}
+
 TEST_CASE("pieces are refused if their query, their digest or their size is wrong") {
   AwaitingJob job;
   const std::string file = weights_of_noise(1);
