@@ -250,8 +250,9 @@ def thousand(_: argparse.Namespace) -> None:
     seconds = statistics.mean(one["seconds"] for one in simulated["history"][2:]) + averaging
     print(f"a round takes {seconds:.1f} s; the median desktop computes {computing / seconds:.0%}")
     for way, count in ("to", 750), ("from", 1000):
-        print(f"{way} the aggregator: {8e-6 * count * len(result) / seconds:.0f} Mbit/s on average,")
-        print(f"  and {16e-6 * count * len(result) / moving:.0f} Mbit/s if no desktop is to wait")
+        megabits = 8e-6 * count * len(result)
+        print(f"{way} the aggregator: {megabits / seconds:.0f} Mbit/s on average,", end=" ")
+        print(f"and {megabits / (moving / 2):.0f} Mbit/s if no desktop is to wait")
 
 
 def main() -> None:

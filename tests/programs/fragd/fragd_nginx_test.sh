@@ -77,7 +77,8 @@ fetch --parallel --parallel-max 16 -o /dev/null -w '%{http_code}\n' \
 grep -q '^429$' codes || fail "no request was limited: $(sort codes | uniq -c)"
 ! grep -qv '^\(200\|429\|503\)$' codes || fail "codes: $(sort codes | uniq -c)"
 # what the workers of a site ask for is not limited
-for path in 'files/dataset.json?newest=one' 'files/store/00000.tar?' 'v1/sample?split=train&count=1'; do
+for path in 'files/dataset.json?newest=one' 'files/store/00000.tar?' \
+  'v1/sample?split=train&count=1'; do
   fetch -r 0-0 -w '%{stderr}%{http_code}\n' "$base/$path#[1-200]" 2>codes >/dev/null
   equal "$(grep -c '^20[06]$' codes)" 200 "answers for $path"
 done

@@ -31,6 +31,7 @@ nodes = 5
 quorum = 1.0
 rounds = 12
 lease_s = 60
+repeat_after = 0
 [sample]
 count = 24
 [local]
@@ -92,8 +93,12 @@ class Damaging(http.server.BaseHTTPRequestHandler):
             link.request(self.command, self.path, body, headers)
             answer = link.getresponse()
             data = answer.read()
+            if self.path == "/v1/tasks":  # so that weights and results travel in one piece
+                data = re.sub(rb'("connections": ?)\d', rb"\g<1>1", data)
             if self.path.startswith("/v1/weights/"):
-                self.server.weights = data
+                # A job's first version comes as its beginning and the rest.
+                is_rest = not self.headers.get("Range", "bytes=0-").startswith("bytes=0-")
+                self.server.weights = self.server.weights + data if is_rest else data
             self.send_response(answer.status)
             self.send_header("Content-Length", str(len(data)))
             self.end_headers()

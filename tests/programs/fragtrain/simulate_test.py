@@ -44,12 +44,16 @@ def refused(folder, *more, job=JOB, fleet=FLEET, status=2):
 
 
 def check_times(folder):
-    quick, full = simulate(folder, "--quorum", "0.6,1", "--times-only")
+    (folder / "patient.toml").write_text(f"repeat_after = 0\n{JOB}")
+    quick, full = simulate(folder, "--quorum", "0.6,1", "--times-only", job="patient.toml")
     assert (quick["needed"], full["needed"]) == (2, 3), (quick, full)
     # A part has 30 fragments, which take a quick worker 3 s and the slow one 30 s.
     assert abs(quick["seconds"] - 2 * 3) < 0.1, quick
     assert abs(full["seconds"] - 2 * 30) < 0.1, full
     assert full["late"] == 0 and "accuracy" not in full, full
+    # Otherwise a quick worker repeats its part after twice the usual time.
+    (repeated,) = simulate(folder, "--quorum", "1", "--times-only")
+    assert abs(repeated["round_ends"][0] - 3 * 3) < 0.1 and repeated["reissued"] == 2, repeated
 
 
 def check_training(folder):
