@@ -47,7 +47,8 @@ std::optional<std::uint64_t> offset_in(const http::Answer& answer) {
 
 http::Answer ask_what_is_kept(http::Client& client, const std::string& url) {
   http::Answer answer = client.head(url);
-  if (answer.status == 429 || answer.status >= 500)
+  constexpr int kNotImplemented = 501;  // the upload then begins again
+  if (answer.status == 429 || (answer.status >= 500 && answer.status != kNotImplemented))
     answer.expect_ok(url + ": asking how much of the upload arrived");
   return answer;
 }

@@ -84,9 +84,20 @@ TEST_CASE("equal jobs and fleets give equal rounds in virtual time") {
   CHECK(to_json(first.status)["history"] == to_json(second.status)["history"]);
 }
 
-TEST_CASE("with a full quorum a round takes as long as its slowest worker") {
-  const VirtualOutcome outcome = outcome_of(simulated_job(10, 1, 4), fleet_of(10, "1*8, 0.2*2"));
-  CHECK(outcome.seconds / 4 == Approx(25).margin(0.5));
+TEST_CASE("with a full quorum a round takes as long as its slowest worker, unless others repeat") {
+  rounds::JobSpec job = simulated_job(10, 1, 4);
+  const auto seconds_of_rounds = [&](const FleetSettings& fleet) {
+    std::vector<double> seconds;
+    for (const auto& round : outcome_of(job, fleet).status.history)
+      seconds.push_back(round.seconds);
+    return seconds;
+  };
+  // Quick workers take 5 s. They repeat after 10 s, and later leave nothing to the slow ones.
+  CHECK_THAT(seconds_of_rounds(fleet_of(12, "0.2*2, 1*10")),
+             Catch::Approx(std::vector<double>{15, 5, 5, 5}).margin(0.5));
+  job.repeat_after = 0;
+  CHECK_THAT(seconds_of_rounds(fleet_of(10, "1*8, 0.2*2")),
+             Catch::Approx(std::vector<double>(4, 25)).margin(0.5));
 }
 
 TEST_CASE("a quorum without the slow workers makes rounds as fast as the quick ones") {
@@ -129,6 +140,7 @@ TEST_CASE("an asynchronous rule never waits: it steps as fast as all workers tog
 
 TEST_CASE("work divided by speed lets slow workers finish with the quick ones") {
   rounds::JobSpec job = simulated_job(10, 1, 5);
+  job.repeat_after = 0;
   const double equal = outcome_of(job, fleet_of(10, "1*8, 0.2*2")).seconds;
   job.work = rounds::Work::speed;
   const double by_speed = outcome_of(job, fleet_of(10, "1*8, 0.2*2")).seconds;
