@@ -94,10 +94,10 @@ TEST_CASE("with a full quorum a round takes as long as its slowest worker, unles
   };
   // Quick workers take 5 s. They repeat after 10 s, and later leave nothing to the slow ones.
   CHECK_THAT(seconds_of_rounds(fleet_of(12, "0.2*2, 1*10")),
-             Catch::Approx(std::vector<double>{15, 5, 5, 5}).margin(0.5));
+             Catch::Matchers::Approx(std::vector<double>{15, 5, 5, 5}).margin(0.5));
   job.repeat_after = 0;
   CHECK_THAT(seconds_of_rounds(fleet_of(10, "1*8, 0.2*2")),
-             Catch::Approx(std::vector<double>(4, 25)).margin(0.5));
+             Catch::Matchers::Approx(std::vector<double>(4, 25)).margin(0.5));
 }
 
 TEST_CASE("a quorum without the slow workers makes rounds as fast as the quick ones") {
