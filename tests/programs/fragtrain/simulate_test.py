@@ -44,7 +44,6 @@ def refused(folder, *more, job=JOB, fleet=FLEET, status=2):
 
 
 def check_times(folder):
-    (folder / "patient.toml").write_text(f"repeat_after = 0\n{JOB}")
     quick, full = simulate(folder, "--quorum", "0.6,1", "--times-only", job="patient.toml")
     assert (quick["needed"], full["needed"]) == (2, 3), (quick, full)
     # A part has 30 fragments, which take a quick worker 3 s and the slow one 30 s.
@@ -122,7 +121,7 @@ def check_divergence(folder):
 
 
 def check_table(folder):
-    words = ["job.toml", "--data", "gels.frag", *FLEET, "--quorum", "0.6,1", "--times-only"]
+    words = ["patient.toml", "--data", "gels.frag", *FLEET, "--quorum", "0.6,1", "--times-only"]
     text = program("fragtrain", "simulate", *words, cwd=folder)
     assert re.search(r"^2 of 3 +2 +6\.0 s", text, re.M), text
     assert re.search(r"^3 of 3 +2 +1 min", text, re.M), text
@@ -154,6 +153,7 @@ def main():
         recipe = ["--tile", 32, "--angles", "0", "--split", "34/33/33"]
         program("frag", "cut", "images", "gels.frag", *recipe, cwd=folder)
         (folder / "job.toml").write_text(JOB)
+        (folder / "patient.toml").write_text(f"repeat_after = 0\n{JOB}")
         check_times(folder)
         check_training(folder)
         check_kept(folder)
