@@ -9,6 +9,7 @@ from pip_workers import PipWorker  # noqa: I001
 import contextlib
 import hashlib
 import json
+import math
 import os
 import re
 import statistics
@@ -21,7 +22,7 @@ import torch
 from fragworker.web import Json, Server
 from fragworker.weights import Weights, end_of_header, write_result
 from fragworker.worker import ABILITIES
-from link_proxy import Link, longest_chain
+from link_proxy import Fault, Link, longest_chain
 from ports import free_port
 from services import Service, until
 from standing_grid import run
@@ -177,6 +178,24 @@ def check_alone(grid: Grid, kind: str) -> None:
     assert [one.read_bytes() for one in kept] == [public], kept
 
 
+def check_given_up(grid: Grid, kind: str) -> None:
+    """The status also shows where the time went if a worker never finishes a task."""
+
+    def told() -> list[Json]:
+        return [one["spent"] for one in grid.status()["workers"] if one["name"] == kind]
+
+    with Link() as link:
+        link.faults.append(Fault("break", "GET /v1/weights/", at=2000, times=math.inf))
+        keys = {"nodes": 2, "quorum": 0.5, "rounds": 9, "lease_s": 6}
+        grid.submit(bytes(grid.weights.file), keys)
+        with grid.worker(kind, link):
+            until(lambda: link.faults[0].struck, "a broken download")
+            train_rounds_by_hand(grid, 1)
+            until(lambda: any(told()), "the seconds of the task")
+            assert told()[0]["download_s"] > 0 == told()[0]["upload_bytes"], told()
+            grid.stop()
+
+
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder, Grid() as grid:
         os.chdir(folder)
@@ -187,6 +206,7 @@ def main() -> None:
             check_together(grid, bits)
         for kind in KINDS:
             check_alone(grid, kind)
+            check_given_up(grid, kind)
 
 
 if __name__ == "__main__":

@@ -68,8 +68,8 @@ class Aggregator:
         threading.Thread(target=beat, daemon=True).start()
         try:
             yield
-            self._spent = {"spent": task.spent()}
         finally:
+            self._spent = {"spent": task.spent()}
             task.why_over = task.why_over or "the task has ended"
             done.set()
 

@@ -37,6 +37,7 @@ void TaskMeter::begin_upload() {
 }
 
 rounds::Spent TaskMeter::finish() {
+  if (phase_ != Phase::upload) begin_upload();
   const Reading now = read();
   spent_.upload_s = std::chrono::duration<double>(now.time - last_.time).count();
   spent_.upload_bytes = now.sent - last_.sent;

@@ -24,7 +24,7 @@ class TaskMeter {
   // Call it when the download has ended, and after each step of the computing.
   void computed();
   void begin_upload();
-  // Call it when the upload has ended.
+  // Call it when the upload has ended, or the task is given up.
   rounds::Spent finish();
 
   rounds::Beat beat();

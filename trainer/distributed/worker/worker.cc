@@ -155,6 +155,9 @@ void Worker::do_or_stop(rounds::Lease lease) {
   if (lease.hosted) lease.mirrors = {hosted_at(membership_.link().url()) + "/" + lease.dataset};
   try {
     lease.compute ? do_part(lease) : do_lease(lease);
+  } catch (const GivenUp&) {
+    activity_.spent = meter_->finish();  // the slowest workers never get further
+    throw;
   } catch (const Withdrawn& error) {
     membership_.persist([&] {
       membership_.link().report_withdrawal(path_of(lease), error.what());
