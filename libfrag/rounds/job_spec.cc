@@ -299,6 +299,8 @@ Compression compression_from_json(const Json& json, const std::string& what) {
   if (fields.has("decay")) compression.decay = fields.number("decay", 0, 1);
   if (fields.has("least")) compression.least = fields.integer("least", 1, kMostLeast);
   if (fields.has("bits")) compression.bits = static_cast<int>(fields.integer("bits", 1, 2));
+  if (fields.has("bits") && compression.wire != Wire::bits)
+    fields.fail("bits", "has an effect only with wire = \"bits\"");
   return compression;
 }
 

@@ -102,7 +102,8 @@ Replay replay(const std::filesystem::path& state, std::optional<std::int64_t> wa
   replay.job = wanted ? *wanted : coordinator.newest_job();
   if (coordinator.job(replay.job).spec.compute) {
     throw Error(Errc::usage, "job " + std::to_string(replay.job) +
-                                 " averages no weights, so there is nothing to replay");
+                                 " averages no weights, so there is nothing to replay; name a "
+                                 "training with --job");
   }
   const std::vector<Closing> kept =
       kept_rounds(directory, coordinator, replay.job, replay.not_kept);

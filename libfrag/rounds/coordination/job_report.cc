@@ -140,7 +140,8 @@ std::string limit_of_links(const JobSpec& job, const JobStatus& status) {
   }
   std::ranges::sort(shares);
   if (shares.empty() || shares[shares.size() / 2] <= 0.5) return {};
-  const char* remedy = "train longer in each round";
+  const char* remedy = job.compression.bits == 1 ? "raise count in [sample]"
+                                                 : "set bits = 1, or raise count in [sample]";
   if (job.compression.wire != Wire::bits) remedy = "use wire = \"bits\" in [compression]";
   if (job.compute) remedy = "use workers that are nearer to the aggregator";
   return "a typical worker spends " + std::to_string(std::lround(100 * shares[shares.size() / 2])) +

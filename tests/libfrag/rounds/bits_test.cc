@@ -157,7 +157,8 @@ TEST_CASE("a result in bits is checked like any other") {
 TEST_CASE("bits are refused with settings that would be sent in full, or must not be rounded") {
   const Json change = GENERATE(
       Json{{"local", {{"ema", 0.9}}}}, Json{{"local", {{"state", "mean"}}}},
-      Json{{"rule", {{"name", "aeasgd"}}}}, Json{{"compression", {{"wire", "bits"}, {"bits", 3}}}});
+      Json{{"rule", {{"name", "aeasgd"}}}}, Json{{"compression", {{"wire", "bits"}, {"bits", 3}}}},
+      Json{{"compression", {{"bits", 1}}}});
   Json job = to_json(testing::job_of(2, 1, 3));
   job["compression"] = {{"wire", "bits"}};
   CHECK(job_spec_from_json(job).compression.bits_of_steps() == 2);

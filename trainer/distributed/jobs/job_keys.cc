@@ -41,7 +41,9 @@ constexpr JobKey kJobKeys[] = {
     {"", "at_least", "Results that close needs"},
     {"", "lease_s", "Seconds without a heartbeat until a worker counts as lost"},
     {"", "repeat_after",
-     "A waiting worker repeats a task that takes this many times the usual time; 0: never", "2"},
+     "A waiting worker repeats a task that takes this many times the usual time (from 1.25); 0: "
+     "never",
+     "2"},
     {"", "work", "equal: all workers draw as much; speed: slower ones draw less (not with steps)"},
     {"", "norm_factor",
      "Refuse results that change a tensor this many times more than others do; 0: off", "100"},
