@@ -184,13 +184,14 @@ def glands_on_grid(name: str, folder: Path) -> Run:
 
 
 def mitoses(options: argparse.Namespace) -> None:
+    """With `--minutes 5`, all time would go to frozen features."""
     lay_out_mitoses(options.raw)
     seconds = {}
     for name, link in ("poor", POOR), ("good", None):
         with LinkedGrid(f"mitoses-{name}", link) as grid:
             for worker in "a", "b":
                 grid.add_worker(worker)
-            timed = grid.auto("train", "--labels", "../train.csv", "--minutes", 5)
+            timed = grid.auto("train", "--labels", "../train.csv", "--minutes", 10)
         seconds[name] = timed.seconds
         phases = {phase: round(time) for phase, time in timed.phases.items() if time > 1}
         print(f"{name}: {timed.seconds:.0f} s, {phases}", flush=True)
