@@ -236,7 +236,7 @@ def thousand(_: argparse.Namespace) -> None:
     computing = statistics.mean(one["spent"]["compute_s"] for one in status["workers"])
     moving = statistics.mean(one["seconds"] for one in status["history"][1:]) - computing
     result = next(grid.folder.glob("grid/results/*")).read_bytes()
-    weights = (grid.folder / "grid/weights/00000000.safetensors").read_bytes()
+    weights = min(grid.folder.glob("grid/weights/*")).read_bytes()
     averaging = seconds_to_average(weights, result, 750)
     print(f"a task computes for {computing:.1f} s and waits for {moving:.1f} s;", end=" ")
     print(f"750 results of {len(result)} bytes are averaged in {averaging:.1f} s")
