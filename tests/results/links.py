@@ -100,7 +100,9 @@ class LinkedGrid(contextlib.ExitStack):
     def add_worker(self, name: str, *options) -> None:
         program = ["fragtrain", "worker"]
         if name == "pip":
-            program = [f"PYTHONPATH={PIP_WORKER}", sys.executable, "-m", "fragworker"]
+            # The OpenBLAS of Debian's PyTorch has threads of its own.
+            program = ["OPENBLAS_NUM_THREADS=1", f"PYTHONPATH={PIP_WORKER}"]
+            program += [sys.executable, "-m", "fragworker"]
         usual = f"--name {name} --threads 1 --priority normal --on-battery --invitation".split()
         self.desks[name] = host = self.hosts.add(name, self.link)
         words = *program, *usual, self.invitations["worker"], *options
