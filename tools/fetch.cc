@@ -10,6 +10,8 @@
 #include "libfrag/base/json.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/image_places.h"
+#include "libfrag/dataset/withdrawal_marks.h"
 #include "libfrag/fetch/fetch_output.h"
 #include "libfrag/fetch/sample_fetch.h"
 #include "tools/commands.h"
@@ -64,27 +66,38 @@ void run(FetchArguments& arguments) {
   if (!arguments.format.empty()) arguments.fetch.format = parse_sample_format(arguments.format);
   arguments.fetch.cache_bytes = arguments.cache_gib << 30;
   const auto began = std::chrono::steady_clock::now();
+  const Transcript told;
   const Mirrors mirrors(arguments.mirrors.urls, arguments.mirrors.options());
+  if (arguments.fetch.cache != usual_cache_folder())
+    record_place(PlaceKind::sources, arguments.fetch.cache);
   SampleFetcher fetcher(mirrors, arguments.fetch);
   const WantedSample wanted = fetcher.want(arguments.sample->spec());
+  WithdrawalCheck& withdrawals = mirrors.withdrawals();
+  if (arguments.output == "-") withdrawals.conclude();  // nothing can be taken back from a pipe
   const auto output = open_fetch_output(arguments.output, wanted);
   const std::uint64_t kept = output->done();
-  {
+  try {
     Progress progress("fetch", wanted.list.size() - kept, "fragments");
     fetcher.fetch(
         wanted, kept,
         [&](std::uint64_t, const EncodedFragment& fragment) {
+          withdrawals.heed();
           output->add(fragment);
           progress.add(1);
         },
         [&progress](const FetchStatus& status) { progress.say(shown(status)); });
+    withdrawals.conclude();
+  } catch (const Withdrawn&) {
+    output->discard();
+    throw;
   }
   output->finish();
   const double seconds =
       std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
-  const std::vector<std::string> notes = fetcher.notes();
+  std::vector<std::string> notes = fetcher.notes();
   std::ostream& out = arguments.output == "-" ? std::cerr : std::cout;
   if (arguments.json) {
+    for (const std::string& warning : told.texts(Event::Kind::warning)) notes.push_back(warning);
     out << json_text(to_json(fetcher.status(), wanted.list.size(), kept, seconds, notes), 1)
         << "\n";
     return;

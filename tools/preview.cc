@@ -10,6 +10,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/image/encode.h"
 #include "tools/commands.h"
 
@@ -40,6 +41,7 @@ void run(PreviewArguments& arguments) {
   if (!arguments.source.empty())
     arguments.preview.source = find_source(folder.catalog(), arguments.source);
   const Image image = draw_preview(folder, arguments.preview);
+  record_place(PlaceKind::pictures, arguments.output, folder.catalog().id());
   write_file_atomic(arguments.output, jpeg ? encode_jpeg(image) : encode_png(image));
   std::cout << "wrote " << arguments.output << "\n";
 }

@@ -12,6 +12,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/dataset/layout.h"
 #include "tools/commands.h"
 
@@ -35,7 +36,9 @@ void run(const ReportArguments& arguments) {
                     " is a model, not a dataset; for its report, run: fragtrain report " +
                     shell_word(arguments.dataset) + " -o " + shell_word(arguments.output));
   }
-  const std::string html = write_report(DatasetFolder(arguments.dataset), arguments.report);
+  const DatasetFolder folder(arguments.dataset);
+  const std::string html = write_report(folder, arguments.report);
+  record_place(PlaceKind::pictures, arguments.output, folder.catalog().id());
   write_file_atomic(arguments.output, html);
   std::cout << "wrote " << arguments.output << ", " << format_bytes(html.size()) << "\n";
 }

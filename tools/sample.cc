@@ -11,6 +11,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/folder.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/export/archive/tar.h"
 #include "libfrag/export/sample_export.h"
 #include "libfrag/fetch/sample_fetch.h"
@@ -34,8 +35,10 @@ struct SampleArguments {
 // Standard output, or a file that gets its name when it is complete.
 class Output {
  public:
-  explicit Output(const std::string& name) {
-    if (name != "-") file_.emplace(name);
+  Output(const std::string& name, const std::string& dataset) {
+    if (name == "-") return;
+    record_place(PlaceKind::exports, name, dataset);
+    file_.emplace(name);
   }
   void write(std::string_view bytes) { file_ ? file_->write(bytes) : out_.write(bytes); }
   void finish() { file_ ? file_->commit() : out_.close(); }
@@ -62,7 +65,7 @@ void sample_folder(const SampleArguments& arguments) {
   settings.format = parse_sample_format(arguments.format);
   settings.repeats = arguments.spec.repeats;
   settings.masks = arguments.masks;
-  Output output(arguments.output);
+  Output output(arguments.output, folder.catalog().id());
   Progress progress("sample", list.size(), "fragments");
   export_sample(
       folder.catalog(), renderer, list, settings,
@@ -83,7 +86,7 @@ void sample_mirrors(const SampleArguments& arguments) {
   settings.masks = arguments.masks;
   SampleFetcher fetcher(mirrors, settings);
   const WantedSample wanted = fetcher.want(arguments.spec);
-  Output output(arguments.output);
+  Output output(arguments.output, mirrors.dataset());
   Progress progress("sample", wanted.list.size(), "fragments");
   TarWriter tar([&output](std::string_view bytes) { output.write(bytes); });
   fetcher.fetch(wanted, 0, [&](std::uint64_t, const EncodedFragment& fragment) {

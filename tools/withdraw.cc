@@ -3,6 +3,7 @@
 // frag withdraw: takes images out of a dataset and all its versions, and keeps them out.
 #include "libfrag/ingest/withdraw/withdraw.h"
 
+#include <algorithm>
 #include <iostream>
 #include <memory>
 
@@ -11,6 +12,7 @@
 #include "libfrag/base/json.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/dataset/features/encoder_folder.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/withdrawn.h"
@@ -27,14 +29,43 @@ namespace fs = std::filesystem;
 
 struct WithdrawArguments {
   WithdrawOptions withdraw;
-  std::vector<std::string> models, features;
+  std::vector<std::string> models, features, places;
   bool json = false;
 };
 
-constexpr const char* kBeyondReach =
-    "a copy loses these images at its next frag mirror; this command cannot reach your own files "
-    "and tables, exports, reports, trained models, backups, other folders of features, or copies "
-    "that other programs made";
+std::string words_of_named_kinds() {
+  std::vector<std::string> words;
+  for (const KindOfPlace& kind : kKindsOfPlaces) {
+    if (kind.reach == Reach::named) words.emplace_back(kind.words);
+  }
+  return join(words, "; ");
+}
+
+void note_beyond_reach(const std::vector<ImagePlace>& named, std::vector<std::string>& notes) {
+  constexpr std::size_t kMostPaths = 10;
+  for (const KindOfPlace& kind : kKindsOfPlaces) {
+    std::vector<std::string> paths;
+    for (const ImagePlace& place : named) {
+      if (place.kind == kind.kind) paths.push_back(place.path.string());
+    }
+    if (paths.empty()) continue;
+    if (paths.size() > kMostPaths) {
+      paths[kMostPaths] =
+          "and " + format_count(paths.size() - kMostPaths) + " more, which --json lists";
+      paths.resize(kMostPaths + 1);
+    }
+    notes.push_back(std::string("these ") + kind.words + " may still hold them; " +
+                    (kind.kind == PlaceKind::dataset ? "withdraw them there too: "
+                                                     : "delete them, or make them again: ") +
+                    join(paths, ", "));
+  }
+  notes.push_back(
+      "a copy loses these images at its next frag mirror; this command cannot reach "
+      "your own files and tables; backups; " +
+      words_of_named_kinds() +
+      "; or what was moved, or written by other programs, other users or 0.6.0. "
+      "--place adds a result, a study or a site");
+}
 
 void print_withdrawn(const Withdrawal& withdrawal) {
   for (const WithdrawnSource& source : withdrawal.sources) {
@@ -101,8 +132,11 @@ std::vector<std::string> delete_copies(const fs::path& dataset, std::vector<std:
   return problems;
 }
 
-Json json_of(const Withdrawal& done, std::uint64_t feature_files) {
-  Json sources = Json::array(), models = Json::array();
+Json json_of(const Withdrawal& done, const Cleared& cleared) {
+  Json sources = Json::array(), models = Json::array(), remaining = Json::array();
+  for (const ImagePlace& place : cleared.named)
+    remaining.push_back(
+        {{"kind", about(place.kind).key}, {"path", printable(place.path.string())}});
   for (const WithdrawnSource& one : done.sources)
     sources.push_back({{"name", one.name}, {"split", one.split}, {"earlier", one.is_earlier}});
   for (const ModelUse& use : done.models) {
@@ -112,8 +146,13 @@ Json json_of(const Withdrawal& done, std::uint64_t feature_files) {
                       {"unknown", use.unknown},
                       {"doubt", use.doubt}});
   }
-  return {{"id", done.id},       {"before", done.before},          {"withdrawn", sources},
-          {"ended", done.ended}, {"feature_files", feature_files}, {"models", models},
+  return {{"id", done.id},
+          {"before", done.before},
+          {"withdrawn", sources},
+          {"ended", done.ended},
+          {"feature_files", cleared.feature_files},
+          {"models", models},
+          {"remaining", remaining},
           {"notes", done.notes}};
 }
 
@@ -135,24 +174,27 @@ void run(const WithdrawArguments& arguments) {
   const GivenImages images(options.folder, options.dataset);
   options.folder = images.folder();
   options.models = {arguments.models.begin(), arguments.models.end()};
-  const std::vector<fs::path> roots(arguments.features.begin(), arguments.features.end());
-  for (const fs::path& root : roots) {
+  std::vector<ImagePlace> given;
+  for (const std::string& root : arguments.features) {
     if (EncoderFolder::all_in(root).empty())
-      throw Error(Errc::not_found,
-                  "--features " + root.string() +
-                      " has no features; give the folder that fragtrain was given");
+      throw Error(
+          Errc::not_found,
+          "--features " + root + " has no features; give the folder that fragtrain was given");
+    given.push_back({PlaceKind::features, root});
   }
-  std::uint64_t feature_files = 0;
-  std::vector<std::string> notes, remaining, unanswered;
+  std::ranges::transform(arguments.places, std::back_inserter(given), place_at);
+  Cleared cleared;
+  std::vector<std::string>& notes = cleared.notes;
+  std::vector<std::string> remaining, unanswered;
   // Before the dataset changes, so that an interrupted command can be repeated.
   options.show = [&](const Withdrawal& known) {
     if (!arguments.json) print_withdrawn(known);
+    cleared = clear_places({known.marks, options.dataset, known.versions, given, options.dry_run});
     if (options.dry_run) {
       for (const KnownCopy& copy : known_copies(options.dataset))
         notes.push_back("it would delete " + describe(copy));
       return;
     }
-    feature_files = forget_withdrawn(known.marks, roots, notes);
     remaining = delete_copies(options.dataset, notes);
   };
   Withdrawal done = withdraw(options);
@@ -165,14 +207,15 @@ void run(const WithdrawArguments& arguments) {
   // A command that ran meanwhile may have made another.
   if (!options.dry_run && remaining.empty()) remaining = delete_copies(options.dataset, notes);
   remaining.insert(remaining.end(), unanswered.begin(), unanswered.end());
+  std::ranges::move(cleared.problems, std::back_inserter(options.dry_run ? notes : remaining));
   note_datasets_of_models(done, options.dataset);
   done.notes.insert(done.notes.end(), notes.begin(), notes.end());
-  done.notes.emplace_back(kBeyondReach);
+  note_beyond_reach(cleared.named, done.notes);
   tell_notes(done.notes);
   if (arguments.json) {
-    std::cout << json_text(json_of(done, feature_files)) << "\n";
+    std::cout << json_text(json_of(done, cleared)) << "\n";
   } else {
-    print_result(done, options, feature_files);
+    print_result(done, options, cleared.feature_files);
   }
   if (remaining.empty()) return;
   throw Error(Errc::partial, join(remaining, "; ") +
@@ -212,6 +255,12 @@ void add_withdraw(cli::Command& program) {
   command
       .option("--features", arguments->features,
               "Delete their features here too, not only in the cache; may be repeated")
+      .value_name("FOLDER")
+      .one_value_each();
+  command
+      .option("--place", arguments->places,
+              "Also clear this result, study, stopped prediction or site, which you have moved or "
+              "another user has made; may be repeated")
       .value_name("FOLDER")
       .one_value_each();
   command.flag("--dry-run", options.dry_run, "Print what would leave, and write nothing");

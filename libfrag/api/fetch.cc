@@ -57,6 +57,7 @@ void Fetcher::fetch(const FetchRequest& request,
     fetched.pixels = to_pixels(fragment.pixels);
     visit(std::move(fetched));
   });
+  impl_->access->withdrawals().conclude();
 }
 
 std::vector<std::string> Fetcher::notes() const {

@@ -18,6 +18,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/presence.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/user_cache.h"
 
@@ -156,14 +157,12 @@ void FileCache::drop(const fs::path& file) const {
 
 void FileCache::drop_withdrawn(const std::function<bool(const std::string&)>& is_withdrawn) const {
   constexpr std::size_t kDigits = 64;
-  std::error_code absent;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder_, absent)) {
-    if (!is_withdrawn(entry.path().filename().string().substr(0, kDigits))) continue;
+  for (const fs::path& file : entries_of(folder_)) {
+    if (!is_withdrawn(file.filename().string().substr(0, kDigits))) continue;
     std::error_code error;
-    fs::remove(entry.path(), error);
+    fs::remove(file, error);
     if (error)
-      throw Error(Errc::io,
-                  "delete the withdrawn image " + entry.path().string() + ": " + error.message());
+      throw Error(Errc::io, "delete the withdrawn image " + file.string() + ": " + error.message());
   }
 }
 

@@ -27,6 +27,7 @@ Image FragmentRenderer::render(const DecodedSource& pixels, const TileView& view
 }
 
 std::shared_ptr<const DecodedSource> FragmentRenderer::pixels(std::uint32_t source) {
+  store_.heed_withdrawals();
   return cache_.get(source, [this, source] { return read_source(store_, source); });
 }
 

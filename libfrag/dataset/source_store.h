@@ -24,6 +24,9 @@ class SourceStore {
   // Opens the pixels of a source, whole or by region, after checking the file's digest.
   virtual SourcePixels open_source(std::uint32_t source) const = 0;
 
+  // Throws if a mirror has answered meanwhile that images were withdrawn. Cheap.
+  virtual void heed_withdrawals() const {}
+
   // Whether the table has digests of the sources' pixels; tars written by other programs have none.
   virtual bool knows_pixels() const { return true; }
 

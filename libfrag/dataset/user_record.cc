@@ -11,6 +11,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/given_paths.h"
+#include "libfrag/base/presence.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
@@ -24,7 +25,8 @@ namespace fs = std::filesystem;
 
 using RecordTexts = std::set<std::string>;
 
-constexpr const char *kOrigins = "origins", *kWithdrawals = "withdrawals", *kAdmitted = "admitted";
+constexpr const char *kOrigins = "origins", *kWithdrawals = "withdrawals", *kAdmitted = "admitted",
+                     *kOriginals = "originals";
 
 // With a final slash, and fit for JSON.
 std::string full_name(const fs::path& path) {
@@ -99,19 +101,38 @@ Marks marks_for(const fs::path& dataset, const Json& record) {
   return marks;
 }
 
+void warn_once(const std::string& text) {
+  static std::mutex mutex;
+  static RecordTexts told;
+  const std::lock_guard lock(mutex);
+  if (told.insert(text).second) tell_warning(text);
+}
+
+// A program may run with the home of another user, so this is no error.
+std::vector<fs::path> records_of_withdrawals() {
+  try {
+    std::vector<fs::path> files = entries_of(folder_of_records(kWithdrawals));
+    std::erase_if(files, [](const fs::path& file) { return file.extension() != ".json"; });
+    return files;
+  } catch (const Error& error) {
+    warn_once(std::string("withdrawals were not checked in your record (") + error.what() +
+              "); make it readable, or set XDG_STATE_HOME");
+    return {};
+  }
+}
+
 // The binding ones come first. Others count only while their dataset exists, or for its copies.
 std::vector<RecordedWithdrawal> withdrawals_for(const fs::path& dataset, const std::string& id,
                                                 const fs::path& images) {
   std::vector<RecordedWithdrawal> found;
   std::error_code absent;
-  fs::directory_iterator files(folder_of_records(kWithdrawals), absent);
-  if (absent) return found;
+  const std::vector<fs::path> files = records_of_withdrawals();
+  if (files.empty()) return found;
   RecordTexts origins = dataset.empty() ? RecordTexts() : origins_of(dataset);
   if (!images.empty()) origins.insert(full_name(with_given_paths(images.string())));
-  for (const fs::directory_entry& file : files) {
-    if (file.path().extension() != ".json") continue;
-    const Json record = read_record(file.path());
-    const auto name = json_get<std::string>(record, "dataset", file.path().string());
+  for (const fs::path& file : files) {
+    const Json record = read_record(file);
+    const auto name = json_get<std::string>(record, "dataset", file.string());
     const bool exists = fs::exists(fs::path(name) / kDatasetFile, absent);
     const bool is_of_original = origins.empty() && texts_of(record, "versions").contains(id);
     const bool binds =
@@ -123,13 +144,6 @@ std::vector<RecordedWithdrawal> withdrawals_for(const fs::path& dataset, const s
   }
   std::ranges::sort(found, {}, [](const auto& one) { return std::pair(!one.binds, one.dataset); });
   return found;
-}
-
-void warn_once(const std::string& text) {
-  static std::mutex mutex;
-  static RecordTexts told;
-  const std::lock_guard lock(mutex);
-  if (told.insert(text).second) tell_warning(text);
 }
 
 }  // namespace
@@ -188,6 +202,31 @@ Marks recorded_withdrawals(const fs::path& dataset, const std::string& id, const
     if (one.binds) marks.merge(one.marks);
   }
   return marks;
+}
+
+void record_originals(const fs::path& dataset, const std::map<std::string, std::string>& marks) {
+  change_user_record(dataset, kWithdrawals, [&](Json& record) {
+    for (const auto& [source, original] : marks) record[kOriginals][source] = original;
+  });
+}
+
+Marks all_recorded_withdrawals(const fs::path& dataset) {
+  Marks all;
+  for (const fs::path& file : records_of_withdrawals()) {
+    if (!dataset.empty() && file != file_of_record(dataset, kWithdrawals)) continue;
+    const Json record = read_record(file);
+    Marks marks = texts_of(record, "marks");
+    for (const auto& [source, original] :
+         json_get_or<std::map<std::string, std::string>>(record, kOriginals, {}, file.string())) {
+      if (marks.contains(source)) all.insert(original);
+    }
+    all.merge(marks);
+  }
+  return all;
+}
+
+std::set<std::string> recorded_origins(const fs::path& dataset) {
+  return origins_of(dataset);
 }
 
 Marks withdrawals_of_original(const fs::path& copy, const std::string& id) {

@@ -7,6 +7,8 @@
 
 #include <filesystem>
 #include <functional>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -23,6 +25,8 @@ void change_user_record(const std::filesystem::path& dataset, const std::string&
 
 // `images` is a folder or an archive. A failure is passed over.
 void record_origin(const std::filesystem::path& dataset, const std::filesystem::path& images);
+std::set<std::string> recorded_origins(const std::filesystem::path& dataset);
+
 // `versions` are the ids of those that may hold the images. Errc::io.
 void record_withdrawal(const std::filesystem::path& dataset, const Marks& marks,
                        const std::vector<std::string>& versions);
@@ -32,6 +36,14 @@ void record_withdrawal(const std::filesystem::path& dataset, const Marks& marks,
 // folder that the dataset is about to get images from.
 Marks recorded_withdrawals(const std::filesystem::path& dataset, const std::string& id = "",
                            const std::filesystem::path& images = {});
+// A stripped dataset does not know the files of its images, but predictions know only those. This
+// adds the mark of such a file to that of a withdrawn source. Errc::io.
+void record_originals(const std::filesystem::path& dataset,
+                      const std::map<std::string, std::string>& marks);
+
+// What was withdrawn from that dataset alone, or else from any, with the marks of such files.
+Marks all_recorded_withdrawals(const std::filesystem::path& dataset = {});
+
 // All that was withdrawn from the original of a copy of the version `id`, even if that is gone.
 Marks withdrawals_of_original(const std::filesystem::path& copy, const std::string& id);
 // These marks no longer count for the dataset. Other datasets keep what was withdrawn from them.

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/dataset/withdrawal_marks.h"
 
+#include <algorithm>
+
 #include "libfrag/base/digest.h"
+#include "libfrag/base/text.h"
 
 namespace frag {
 
@@ -11,6 +14,11 @@ std::string withdrawal_mark(const std::string& digest) {
 
 std::string marks_of(const Source& source) {
   return withdrawal_mark(source.pixels) + " " + withdrawal_mark(source.file.sha256);
+}
+
+bool has_any_of(const std::string& marks, const Marks& withdrawn) {
+  return std::ranges::any_of(split_text(marks, ' '),
+                             [&](const std::string& one) { return withdrawn.contains(one); });
 }
 
 bool is_withdrawn(const Source& source, const Marks& withdrawn) {

@@ -26,6 +26,9 @@ std::string withdrawal_mark(const std::string& digest);
 // Both marks that would withdraw the source, separated by a space.
 std::string marks_of(const Source& source);
 
+// Whether any of `marks`, which are separated by spaces, is withdrawn.
+bool has_any_of(const std::string& marks, const Marks& withdrawn);
+
 // True if the source's file or pixels are marked.
 bool is_withdrawn(const Source& source, const Marks& withdrawn);
 bool holds_withdrawn(const Catalog& catalog, const Marks& withdrawn);

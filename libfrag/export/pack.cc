@@ -11,6 +11,7 @@
 #include "libfrag/base/folder_change.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/export/pack_layouts.h"
 
 namespace frag {
@@ -119,6 +120,7 @@ class Packer {
 
   PackResult run() {
     make_folders(options_.folder);
+    record_place(PlaceKind::exports, options_.folder, dataset_.catalog().id());
     const FileLock lock = lock_part(options_.folder, options_.part);
     settle();
     PackResult result;

@@ -17,25 +17,32 @@ namespace {
 // Renders from sources on the local disk.
 class StoreAccess : public Access {
  public:
-  StoreAccess(std::unique_ptr<const SourceStore> store, std::vector<std::string> notes,
-              std::size_t cache_bytes)
-      : store_(std::move(store)),
-        notes_(std::move(notes)),
+  StoreAccess(OpenedPlaces opened, std::size_t cache_bytes)
+      : store_(std::move(opened.local)),
+        notes_(std::move(opened.notes)),
+        withdrawals_(opened.mirrors, {}, store_->catalog().id(), &store_->catalog()),
         sampler_(store_->catalog()),
-        reader_(*store_, cache_bytes) {}
+        reader_(*store_, cache_bytes) {
+    withdrawals_.ask();
+  }
 
   const Catalog& catalog() const override { return store_->catalog(); }
   const SourceStore& store() const override { return *store_; }
+  WithdrawalCheck& withdrawals() const override { return withdrawals_; }
   std::vector<std::string> notes() const override { return notes_; }
 
   void read(const ReadRequest& request, const std::function<void(Fragment)>& visit) override {
     reader_.read(request.instead != nullptr ? *request.instead : sampler_.draw(request.spec),
-                 request, visit);
+                 request, [&](Fragment fragment) {
+                   withdrawals_.heed();
+                   visit(std::move(fragment));
+                 });
   }
 
  private:
   const std::unique_ptr<const SourceStore> store_;
   const std::vector<std::string> notes_;
+  mutable WithdrawalCheck withdrawals_;
   const Sampler sampler_;
   StoreReader reader_;
 };
@@ -65,6 +72,7 @@ class MirrorAccess : public Access {
 
   const Catalog& catalog() const override { return mirrors_.catalog(); }
   const SourceStore& store() const override { return fetcher_.store(); }
+  WithdrawalCheck& withdrawals() const override { return mirrors_.withdrawals(); }
 
   std::vector<std::string> notes() const override {
     std::vector<std::string> all = notes_;
@@ -167,6 +175,7 @@ class MirrorAccess : public Access {
   void deliver(const EncodedFragment& one, std::uint64_t number, const ReadRequest& request,
                const Visit& visit) const {
     request.expect_wanted();
+    withdrawals().heed();
     Fragment fragment{.position = request.position_of(number),
                       .id = one.id,
                       .source = catalog().source_of(one.id),
@@ -194,9 +203,7 @@ std::unique_ptr<Access> open_access(const std::vector<std::string>& places,
                                     const std::string& dataset_id, std::size_t cache_bytes,
                                     const std::filesystem::path& cache_folder) {
   OpenedPlaces opened = open_places(places, dataset_id);
-  if (opened.local)
-    return std::make_unique<StoreAccess>(std::move(opened.local), std::move(opened.notes),
-                                         cache_bytes);
+  if (opened.local) return std::make_unique<StoreAccess>(std::move(opened), cache_bytes);
   try {
     return std::make_unique<MirrorAccess>(opened.mirrors, dataset_id, opened.notes, cache_bytes,
                                           cache_folder);

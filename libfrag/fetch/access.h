@@ -19,6 +19,7 @@
 #include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/dataset/source_cache.h"
 #include "libfrag/dataset/source_store.h"
+#include "libfrag/fetch/withdrawal_check.h"
 #include "libfrag/image/image.h"
 #include "libfrag/settings/sample_spec.h"
 
@@ -93,6 +94,9 @@ class Access {
   // thread, while later fragments are rendered. An exception from `visit` ends the read. Errors as
   // Sampler::draw.
   virtual void read(const ReadRequest& request, const std::function<void(Fragment)>& visit) = 0;
+
+  // Of all mirrors among its places. A read heeds it; conclude it before a result is handed over.
+  virtual WithdrawalCheck& withdrawals() const = 0;
 
   // Problems that were worked around, one line each: mirrors skipped, samples continued elsewhere.
   virtual std::vector<std::string> notes() const { return {}; }

@@ -10,6 +10,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/own_folder.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/export/pack_manifest.h"
 
 namespace frag {
@@ -31,6 +32,8 @@ class TarOutput : public FetchOutput {
     tar_.finish();
     file_->close_as(path_);
   }
+
+  void discard() override { fs::remove(part_); }
 
  private:
   // Finds how many leading fragments of the partial tar are correct.
@@ -126,6 +129,21 @@ class FolderOutput : public FetchOutput {
 
   void finish() override { lines_->close_as(folder_ / kLines); }
 
+  void discard() override {
+    lines_->flush();
+    std::ifstream lines(lines_part_);
+    for (std::string line; std::getline(lines, line);) {
+      const Json json = parse_json(line, kLines);
+      for (const std::string& key : {std::string("file"), kOfMask + std::string("file")}) {
+        if (json.contains(key)) fs::remove(folder_ / json.at(key).get<std::string>());
+      }
+    }
+    fs::remove(lines_part_);
+    fs::remove(folder_ / kSample);
+    std::error_code has_others;
+    for (const std::string& name : class_folders_) fs::remove(folder_ / name, has_others);
+  }
+
  private:
   static constexpr const char* kSample = "sample.json";
   static constexpr const char* kLines = "fragments.jsonl";
@@ -162,6 +180,7 @@ class FolderOutput : public FetchOutput {
 std::unique_ptr<FetchOutput> open_fetch_output(const std::string& name,
                                                const WantedSample& wanted) {
   if (name == "-") return std::make_unique<StreamOutput>();
+  record_place(PlaceKind::exports, name, wanted.dataset);
   if (!name.empty() && (name.back() == '/' || fs::is_directory(name)))
     return std::make_unique<FolderOutput>(fs::path(name), wanted);
   if (fs::path(name).extension() == ".tar") return std::make_unique<TarOutput>(name, wanted);

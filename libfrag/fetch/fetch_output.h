@@ -24,6 +24,9 @@ class FetchOutput {
   virtual void add(const EncodedFragment& fragment) = 0;
   // Completes the output after the last fragment.
   virtual void finish() = 0;
+
+  // Deletes the fragments that are there, instead of that.
+  virtual void discard() {}
 };
 
 // `name` is "OUT.tar", "-" for a tar on standard output, or a folder ("DIR/", or one that exists).

@@ -8,11 +8,9 @@
 #include <sstream>
 
 #include "libfrag/base/digest.h"
-#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
-#include "libfrag/base/text.h"
-#include "libfrag/base/user_cache.h"
-#include "libfrag/fetch/withdrawals.h"
+#include "libfrag/base/presence.h"
+#include "libfrag/dataset/image_places.h"
 
 namespace frag {
 namespace {
@@ -20,30 +18,6 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kKeptEnding = ".kept";
-
-// None if the folder is gone.
-std::vector<fs::path> kept_files_in(const fs::path& folder) {
-  std::vector<fs::path> files;
-  std::error_code gone;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder, gone)) {
-    if (entry.path().extension() == kKeptEnding) files.push_back(entry.path());
-  }
-  return files;
-}
-
-// Empty if the user has no home.
-fs::path list_of_predictions() {
-  const fs::path home = user_state_home();
-  return home.empty() ? home : home / "libfrag" / "predictions";
-}
-
-std::string full_path_of(const fs::path& folder) {
-  return fs::weakly_canonical(fs::absolute(folder)).string();
-}
-
-fs::path listing_of(const fs::path& folder) {
-  return list_of_predictions() / (xxh3_128_hex(full_path_of(folder)) + kKeptEnding);
-}
 
 // Without a lock, since all writers have the same bytes, and without waiting for the disk.
 void replace_kept_file(const fs::path& file, const std::string& head, std::string_view bytes) {
@@ -59,13 +33,6 @@ void replace_kept_file(const fs::path& file, const std::string& head, std::strin
   fs::rename(unfinished, file, removed);
 }
 
-bool is_of_withdrawn(const fs::path& file, const Marks& marks) {
-  std::string line;
-  std::getline(std::ifstream(file), line);
-  return std::ranges::any_of(split_text(line, ' '),
-                             [&](const std::string& one) { return marks.contains(one); });
-}
-
 }  // namespace
 
 fs::path KeptResults::file_of(const std::string& key) const {
@@ -73,16 +40,7 @@ fs::path KeptResults::file_of(const std::string& key) const {
 }
 
 void KeptResults::put(const std::string& key, const std::string& marks, std::string_view bytes) {
-  std::call_once(listed_, [this] {
-    try {
-      if (!list_of_predictions().empty())
-        replace_kept_file(listing_of(folder_), full_path_of(folder_), "");
-    } catch (const Error& error) {
-      tell({.kind = Event::Kind::status,
-            .text = "frag withdraw will not find " + folder_.string() + ": " + error.what(),
-            .is_detail = true});
-    }
-  });
+  std::call_once(listed_, record_place, PlaceKind::parts, folder_, "");
   replace_kept_file(file_of(key), marks + "\n" + xxh3_128_hex(bytes) + "\n", bytes);
 }
 
@@ -100,47 +58,35 @@ std::optional<std::string> KeptResults::get(const std::string& key) const {
   return xxh3_128_hex(rest.view()) == digest ? std::optional(std::move(rest).str()) : std::nullopt;
 }
 
-void KeptResults::erase(const std::string& key) const {
-  std::error_code absent;
-  fs::remove(file_of(key), absent);
-}
-
 void KeptResults::remove() const {
   std::error_code stays;
   if (!fs::exists(folder_, stays)) return;
   fs::remove(table(), stays);
-  for (const fs::path& file : kept_files_in(folder_)) fs::remove(file, stays);
-  if (fs::remove(folder_, stays)) fs::remove(listing_of(folder_), stays);
+  for (const fs::path& file : files()) fs::remove(file, stays);
+  if (fs::remove(folder_, stays)) forget_place(PlaceKind::parts, folder_);
+}
+
+std::vector<fs::path> KeptResults::files() const {
+  std::vector<fs::path> all = entries_of(folder_);
+  std::erase_if(all, [](const fs::path& file) { return file.extension() != kKeptEnding; });
+  return all;
+}
+
+std::vector<fs::path> KeptResults::files_of(const Marks& withdrawn) const {
+  std::vector<fs::path> all = files();
+  std::erase_if(all, [&](const fs::path& file) {
+    std::ifstream stream(file);
+    if (!stream && fs::exists(file))
+      throw Error(Errc::io, "no permission to read " + file.string());
+    std::string marks;
+    std::getline(stream, marks);
+    return !has_any_of(marks, withdrawn);
+  });
+  return all;
 }
 
 bool is_kept_result(const fs::path& file) {
   return file.extension() == kKeptEnding && file.parent_path().extension() == ".partial";
-}
-
-void forget_withdrawn_results(const Marks& marks) {
-  for (const fs::path& listing : kept_files_in(list_of_predictions())) {
-    std::string folder;
-    std::getline(std::ifstream(listing), folder, '\0');
-    const KeptResults kept(folder);
-    std::vector<fs::path> files = kept_files_in(folder);
-    const bool has_ended = files.empty() && !folder.empty();  // its copies may show any image
-    std::erase_if(files, [&](const fs::path& file) { return !is_of_withdrawn(file, marks); });
-    if (files.empty() && !has_ended) continue;
-    if (!has_ended) files.insert(files.begin(), kept.table());
-    for (const fs::path& file : files) {
-      std::error_code failure;
-      fs::remove(file, failure);
-      if (failure) throw Error(Errc::io, "delete " + file.string() + ": " + failure.message());
-    }
-    std::vector<std::string> notes;
-    for (const auto& [copy, reason] : delete_known_copies(kept.original_of_copies(), notes))
-      tell_warning(describe(copy) + ", of a prediction that was stopped, remains: " + reason +
-                   "; delete it with fragtrain job stop and fragtrain job remove");
-    if (!has_ended)
-      notes.push_back("deleted what " + folder +
-                      " had kept of them; maps that were written remain");
-    std::ranges::for_each(notes, tell_status);
-  }
 }
 
 }  // namespace frag

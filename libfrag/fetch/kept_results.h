@@ -10,6 +10,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "libfrag/dataset/withdrawal_marks.h"
 
@@ -30,9 +31,12 @@ class KeptResults {
   bool has(const std::string& key) const;
   // Absent also if it is damaged, as after a power cut.
   std::optional<std::string> get(const std::string& key) const;
-  void erase(const std::string& key) const;
   // With the table. Files of others stay, and so does the list of copies that a grid still has.
   void remove() const;
+
+  // Its files of results; none if the folder is gone. Errc::io.
+  std::vector<std::filesystem::path> files() const;
+  std::vector<std::filesystem::path> files_of(const Marks& withdrawn) const;
 
  private:
   std::filesystem::path file_of(const std::string& key) const;
@@ -43,9 +47,5 @@ class KeptResults {
 
 // Whether the file lies in such a folder.
 bool is_kept_result(const std::filesystem::path& file);
-
-// Deletes what all listed folders have of these images, and then also their tables and their copies
-// on grids. It warns of a grid that fails. Errc::io.
-void forget_withdrawn_results(const Marks& marks);
 
 }  // namespace frag

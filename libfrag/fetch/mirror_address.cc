@@ -142,6 +142,36 @@ MirrorDescription describe_mirror(http::Downloader& downloader, const std::strin
   probe.fail();
 }
 
+std::vector<std::string> newest_versions(http::Downloader& downloader, const std::string& url,
+                                         const std::string& id) {
+  Probe probe(downloader);
+  try {
+    if (const auto json = may_be_service(url) ? probe.get_json(newest_url(url, id)) : std::nullopt)
+      return {*json};
+  } catch (const http::AnswerError& error) {
+    if (error.status() != 409) throw;
+    const Json list = parse_json(downloader.get(url + "/v1/datasets", kMostManifest), url);
+    std::vector<std::string> all;
+    for (const Json& one : json_get<Json>(list, "datasets", url))
+      all.push_back(
+          downloader.get(newest_url(url, json_get<std::string>(one, "id", url)), kMostManifest));
+    return all;
+  }
+  if (const auto json = probe.get_json(url + "/" + kDatasetFile)) return {*json};
+  if (probe.get_json(url + "/" + manifest_name(1, 1))) return {};
+  probe.fail();
+}
+
+bool serves_version(http::Downloader& downloader, const std::string& url, const std::string& id) {
+  try {
+    return may_be_service(url) &&
+           Probe(downloader).get_json(MirrorAddress{url}.file_url(kDatasetFile, id));
+  } catch (const http::AnswerError& error) {
+    if (error.status() != 409) throw;
+    return false;
+  }
+}
+
 std::optional<std::string> get_if_there(http::Downloader& downloader, const std::string& url) {
   return Probe(downloader).get(url);
 }

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "libfrag/http/client/download.h"
 
@@ -57,6 +58,15 @@ struct MirrorDescription {
 };
 MirrorDescription describe_mirror(http::Downloader& downloader, const std::string& url,
                                   const MirrorsOptions& options);
+
+// The dataset.json of the newest version of `id` at a mirror. If a fragd knows none, because the
+// dataset was cut again or its split undone, those of all its datasets. None of packed shards.
+// Errors as describe_mirror().
+std::vector<std::string> newest_versions(http::Downloader& downloader, const std::string& url,
+                                         const std::string& id);
+
+// Whether a fragd still has that version. Errors as http::Downloader::get.
+bool serves_version(http::Downloader& downloader, const std::string& url, const std::string& id);
 
 // A file of at most kMostManifest bytes; nullopt if the server does not have it, or, as some say
 // instead, refuses it with status 403. Other errors as http::Downloader::get.

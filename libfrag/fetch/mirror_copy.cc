@@ -17,8 +17,8 @@
 #include "libfrag/base/signature.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
-#include "libfrag/dataset/features/withdrawn_features.h"
 #include "libfrag/dataset/folder.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/made_for_version.h"
 #include "libfrag/dataset/withdrawn.h"
@@ -131,7 +131,7 @@ class Copier {
         folder_(folder),
         other_(other),
         part_(beside(folder, kUnfinished)),
-        transfer_(mirrors) {}
+        transfer_(mirrors, [&mirrors] { return mirrors.withdrawals().has_failed(); }) {}
 
   MirrorCopy run(const std::function<void(std::uint64_t)>& begin,
                  const std::function<void(std::uint64_t)>& step, double keep_days) {
@@ -145,8 +145,14 @@ class Copier {
       return finish();
     }
     const FileLock lock = lock_copy(part_);
+    record_place(PlaceKind::dataset, folder_);
     note_withdrawal();
-    fetch_shards(begin, step);
+    try {
+      fetch_checked(begin, step);
+    } catch (const Withdrawn&) {
+      delete_part();
+      throw;
+    }
     write_metadata_files();
     delete_leftovers();
     put_in_place(keep_days);
@@ -242,6 +248,7 @@ class Copier {
   }
 
   MirrorCopy finish() {
+    mirrors_.withdrawals().conclude();
     result_.fetched_bytes = transfer_.bytes();
     for (const std::string& note : mirrors_.notes()) result_.notes.push_back(note);
     for (const std::string& note : transfer_.notes()) result_.notes.push_back(note);
@@ -313,6 +320,17 @@ class Copier {
                      [&](std::size_t i) { fetch_shard(missing[i], count); });
   }
 
+  void fetch_checked(const std::function<void(std::uint64_t)>& begin,
+                     const std::function<void(std::uint64_t)>& step) {
+    try {
+      fetch_shards(begin, step);
+    } catch (const Error&) {
+      mirrors_.withdrawals().heed();  // which may have cancelled the transfer
+      throw;
+    }
+    mirrors_.withdrawals().conclude();
+  }
+
   // The shard gets its own name only once it is complete.
   void fetch_shard(const Shard& shard, const std::function<void(std::uint64_t)>& step) {
     const fs::path path = part_ / shard.file, coming = path.string() + kUnfinished;
@@ -367,8 +385,7 @@ class Copier {
   void delete_withdrawn() {
     delete_withdrawn_versions(folder_);
     const Marks withdrawn = history_of(mirrors_.dataset_json()).withdrawn;
-    forget_withdrawn_sources(withdrawn);
-    heed_in_feature_cache(withdrawn);
+    forget_in_caches(withdrawn);
     const std::string start = beside(folder_, ".old").filename().string();
     std::error_code unlisted;
     for (const auto& entry :
@@ -446,8 +463,8 @@ std::unique_ptr<const Mirrors> mirrors_for_copy(const std::vector<std::string>& 
   }
   try {
     return std::make_unique<const Mirrors>(urls, options);
-  } catch (const Error&) {
-    if (!copy) throw;
+  } catch (const Error& error) {
+    if (!copy || error.code() == Errc::refused) throw;
     for (const std::string& id : served_datasets(urls, options.client)) {
       options.dataset = id;
       auto mirrors = std::make_unique<const Mirrors>(urls, options);

@@ -19,7 +19,6 @@
 #include "libfrag/export/pack_manifest.h"
 #include "libfrag/fetch/file_transfer.h"
 #include "libfrag/fetch/health.h"
-#include "libfrag/fetch/withdrawals.h"
 #include "libfrag/http/client/connection.h"
 #include "libfrag/http/query.h"
 
@@ -143,12 +142,17 @@ Mirrors::Mirrors(const std::vector<std::string>& urls, const MirrorsOptions& opt
   if (!options_.client.limits)
     options_.client.limits = std::make_shared<http::RateLimits>(urls_, tell_status);
   known_.resize(urls_.size());
-  find_dataset();
-  if (files_.dataset_json.empty()) return;
-  load_tables();
-  // A copy among the mirrors may lag behind.
-  if (urls_.size() > 1) heed_withdrawals(urls_, dataset(), catalog_.get());
-  heed_recorded_withdrawals(*catalog_, {});
+  const std::vector<bool> has_version = find_dataset();
+  if (!files_.dataset_json.empty()) load_tables();
+  withdrawals_ =
+      std::make_unique<WithdrawalCheck>(urls_, options_.client, dataset(), catalog_.get());
+  withdrawals_->ask(has_version);
+  if (catalog_) {
+    heed_recorded_withdrawals(*catalog_, {});
+  } else if (!withdrawals_of_original({}, dataset()).empty()) {
+    tell_warning(
+        "these shards may hold images that you have withdrawn from their dataset; pack it again");
+  }
 }
 
 const Catalog& Mirrors::catalog() const {
@@ -167,7 +171,8 @@ std::optional<MirrorAddress> Mirrors::packed() const {
   return std::nullopt;
 }
 
-void Mirrors::find_dataset() {
+// Returns which mirrors have given that same version, so that they have withdrawn nothing from it.
+std::vector<bool> Mirrors::find_dataset() {
   std::string packed_dataset;
   Roundup roundup(urls_, options_, idle());
   while (const auto i = roundup.next()) {
@@ -178,19 +183,22 @@ void Mirrors::find_dataset() {
         packed_dataset = decode_pack_manifest(description.document, name).recipe.dataset;
       continue;
     }
-    files_.dataset_json = std::move(description.document);
+    files_.dataset_json = description.document;
     options_.dataset = sha256_hex(files_.dataset_json);
     break;
   }
+  std::vector<bool> has_version(urls_.size());
   for (std::size_t i = 0; i < urls_.size(); ++i) {
     known_[i] = roundup.known(i);
+    has_version[i] = known_[i] && (known_[i]->kind == MirrorKind::shards ||
+                                   roundup.description(i).document == files_.dataset_json);
     if (const std::string problem = roundup.problem(i); !problem.empty())
       notes_.push_back(mirror_note(name(i), problem));
   }
-  if (!files_.dataset_json.empty()) return;
+  if (!files_.dataset_json.empty()) return has_version;
   if (!packed_dataset.empty() && options_.trust.empty()) {
     options_.dataset = packed_dataset;
-    return;
+    return has_version;
   }
   std::string message = "none of the mirrors provides the dataset";
   for (const std::string& line : notes_) message += "\n  " + line;

@@ -12,6 +12,7 @@
 
 #include "libfrag/dataset/catalog.h"
 #include "libfrag/fetch/mirror_address.h"
+#include "libfrag/fetch/withdrawal_check.h"
 #include "libfrag/http/client/download.h"
 #include "libfrag/http/client/rate_limits.h"
 #include "libfrag/http/client/url.h"
@@ -37,6 +38,9 @@ class Mirrors {
   const std::string& dataset_json() const { return files_.dataset_json; }
   const MetadataFiles& files() const { return files_; }
   const MirrorsOptions& options() const { return options_; }
+  // Has asked the mirrors that did not have the dataset at first, or were slow to say so.
+  WithdrawalCheck& withdrawals() const { return *withdrawals_; }
+
   // The pauses of all downloads with options().client.
   const http::RateLimits& limits() const { return *options_.client.limits; }
   // For all downloads from these mirrors, so that one sample's connections serve the next.
@@ -62,7 +66,7 @@ class Mirrors {
   std::vector<std::string> notes() const;
 
  private:
-  void find_dataset();
+  std::vector<bool> find_dataset();
   std::string fetch_signature();
   void load_tables();
 
@@ -71,6 +75,7 @@ class Mirrors {
   std::vector<std::string> urls_;
   MetadataFiles files_;
   std::unique_ptr<const Catalog> catalog_;
+  std::unique_ptr<WithdrawalCheck> withdrawals_;
   std::vector<std::string> notes_;
 
   // What a fragd calls itself; empty if it does not.

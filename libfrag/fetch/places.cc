@@ -16,6 +16,9 @@
 namespace frag {
 namespace {
 
+// The reader of a store has no end at which it could wait, so it is warned when it begins.
+constexpr std::chrono::seconds kBriefly{2};
+
 // The sources of a dataset on mirrors.
 class MirrorStore : public SourceStore {
  public:
@@ -24,9 +27,11 @@ class MirrorStore : public SourceStore {
         cache_(usual_cache_folder(), kUsualCacheBytes),
         store_(mirrors_, cache_) {
     mirrors_.catalog();  // throws, with the reason, if there is none
+    mirrors_.withdrawals().conclude(kBriefly);
   }
 
   const Catalog& catalog() const override { return mirrors_.catalog(); }
+  void heed_withdrawals() const override { store_.heed_withdrawals(); }
   SourcePixels open_source(std::uint32_t source) const override {
     return store_.open_source(source);
   }
@@ -115,7 +120,12 @@ Error with_notes(const Error& error, const std::vector<std::string>& notes) {
 std::unique_ptr<const SourceStore> open_store(const std::vector<std::string>& places,
                                               const std::string& dataset_id) {
   OpenedPlaces opened = open_places(places, dataset_id);
-  if (opened.local) return std::move(opened.local);
+  if (opened.local) {
+    WithdrawalCheck check(opened.mirrors, {}, dataset_id, &opened.local->catalog());
+    check.ask();
+    check.conclude(kBriefly);
+    return std::move(opened.local);
+  }
   try {
     return std::make_unique<MirrorStore>(opened.mirrors, dataset_id);
   } catch (const Withdrawn&) {

@@ -5,6 +5,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/file_cache.h"
 #include "libfrag/base/folder_change.h"
+#include "libfrag/base/presence.h"
 
 namespace frag {
 namespace {
@@ -38,12 +39,12 @@ PrivateFolder::~PrivateFolder() {
   remove_tree(path_, for_the_next);
 }
 
-void remove_abandoned_folders() {
-  std::error_code absent;
-  for (const auto& entry : fs::directory_iterator(private_root(), absent)) {
-    if (!entry.is_directory(absent)) continue;
-    if (const auto lock = FileLock::try_lock(entry.path().string() + ".lock", kOfPrivateFolder))
-      remove_tree(entry.path(), absent);
+void remove_abandoned_folders(Removal removal) {
+  std::error_code for_the_next;
+  for (const fs::path& folder : entries_of(private_root())) {
+    if (!fs::is_directory(folder, for_the_next)) continue;
+    if (const auto lock = FileLock::try_lock(folder.string() + ".lock", kOfPrivateFolder))
+      removal == Removal::certain ? remove_tree(folder) : remove_tree(folder, for_the_next);
   }
 }
 

@@ -25,7 +25,8 @@ class PrivateFolder {
   const FileLock lock_;
 };
 
-// Removes those whose process has ended.
-void remove_abandoned_folders();
+// Removes those whose process has ended. A failure is Errc::io only if that must be certain.
+enum class Removal { attempted, certain };
+void remove_abandoned_folders(Removal removal = Removal::attempted);
 
 }  // namespace frag

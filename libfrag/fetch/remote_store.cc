@@ -7,7 +7,6 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
-#include "libfrag/dataset/features/withdrawn_features.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/shared_file.h"
 #include "libfrag/dataset/versions.h"
@@ -31,7 +30,7 @@ RemoteStore::RemoteStore(const Mirrors& mirrors, FileCache& cache, std::function
   if (!mirrors.has_tables()) return;
   const Marks marks = history_of(mirrors.dataset_json()).withdrawn;
   forget_withdrawn_sources(marks, cache);
-  heed_in_feature_cache(marks);
+  forget_in_caches(marks);
 }
 
 RemoteStore::Stored RemoteStore::stored(std::uint32_t number) const {
@@ -70,6 +69,7 @@ auto RemoteStore::use_file(const Stored& wanted, const Use& use) const {
 }
 
 SourcePixels RemoteStore::open_source(std::uint32_t source) const {
+  heed_withdrawals();
   const Source row = catalog().sources()[source];
   const auto file_at = [&](const fs::path& path) {
     if (!shares_its_file(catalog().sources(), source)) return open(row, path);

@@ -33,6 +33,8 @@ class RemoteStore : public SourceStore {
   RemoteStore(const Mirrors& mirrors, FileCache& cache, std::function<bool()> cancelled = {});
 
   const Catalog& catalog() const override { return mirrors_.catalog(); }
+  void heed_withdrawals() const override { mirrors_.withdrawals().heed(); }
+
   // Throws the errors of FileTransfer::fetch too.
   SourcePixels open_source(std::uint32_t source) const override;
   std::string read_mask_file(std::uint32_t source) const override;

@@ -120,7 +120,12 @@ Response Service::remove_data(Request& request) {
   const auto readers = [&] {
     return coordinate([&](rounds::Coordinator&) { return jobs_on(copy); });
   };
-  if (request.param("unread") == "1" && !readers().empty())
+  const auto is_needed = [&](rounds::Coordinator& c) {
+    return std::ranges::any_of(jobs_on(copy), [&](std::int64_t job) {
+      return c.job(job).state != rounds::JobState::finished || c.job(job).spec.compute;
+    });
+  };
+  if (request.param("unread") == "1" && coordinate(is_needed))
     return Response::json({{"state", "kept"}, {"jobs", readers()}});
   slots_.drop_all(upload_name(copy, ""));
   hosted_.remove(copy);

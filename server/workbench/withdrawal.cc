@@ -29,7 +29,7 @@ namespace fs = std::filesystem;
 // it, which are not known here. So the project's whole cache leaves, with the copies that a killed
 // command has left in it.
 void forget_features(const Marks& marks) {
-  forget_withdrawn_sources(marks);
+  forget_in_caches(marks);
   remove_tree(user_cache_folder());
 }
 

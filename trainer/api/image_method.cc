@@ -61,6 +61,7 @@ class ImageTrial final : public Test {
         access_(open_access(places_.places())),
         measured_(measure(classifier, *access_, request)),
         joules_(energy_.take()) {
+    access_->withdrawals().conclude();
     places_.add_warnings(classifier.card(), access_->catalog(), measured_);
     for (const std::string& note : access_->notes()) tell_status(note);
     warn_of_unused({{"--balance", !options.balanced && !classifier.card().views.empty()}},

@@ -8,6 +8,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/presence.h"
 #include "libfrag/base/text.h"
 #include "trainer/model/parts/image_parts.h"
 
@@ -45,32 +46,67 @@ std::string key_of_outputs(const PredictOptions& given, const std::vector<std::s
                  given.result_folder.string()}));
 }
 
+// The same, however they are spelt.
+std::string key_of_places(const std::vector<std::string>& places) {
+  std::set<std::string> all;
+  for (const std::string& place : places)
+    all.insert(fs::weakly_canonical(fs::absolute(place) / ""));
+  return "places\n" + join({all.begin(), all.end()}, "\n");
+}
+
+std::vector<fs::path> partial_folders_in(const fs::path& folder) {
+  std::vector<fs::path> all = entries_of(folder);
+  std::erase_if(all, [](const fs::path& one) {
+    return one.extension() != ".partial" || !one.filename().string().starts_with("predict-");
+  });
+  return all;
+}
+
 }  // namespace
 
 fs::path folder_to_resume(const PredictOptions& options, const std::vector<std::string>& places) {
+  std::vector<fs::path> all;
   std::error_code unknown;
   for (fs::path table :
        {options.table, options.fragments_table, options.groups_table, options.points_table}) {
     const fs::file_status status = fs::symlink_status(table, unknown);  // /dev/stdout is a link
     if (table.empty() || (fs::exists(status) && !fs::is_regular_file(status))) continue;
-    return table.extension() == ".csv" ? table.replace_extension(".partial") : table += ".partial";
+    all.push_back(table.extension() == ".csv" ? table.replace_extension(".partial")
+                                              : table += ".partial");
   }
   for (const fs::path& folder :
        {options.map_folder, options.outline_folder, options.result_folder}) {
-    if (!folder.empty())
-      return folder / ("predict-" + xxh3_128_hex(join(places, "\n")).substr(0, 8) + ".partial");
+    if (folder.empty()) continue;
+    all.push_back(folder /
+                  ("predict-" + xxh3_128_hex(join(places, "\n")).substr(0, 8) + ".partial"));
+    if (places.empty()) continue;
+    std::ranges::copy_if(
+        partial_folders_in(folder), std::back_inserter(all),
+        [key = key_of_places(places)](const fs::path& one) { return KeptResults(one).has(key); });
   }
-  return {};
+  const auto begun =
+      std::ranges::find_if(all, [&](const fs::path& one) { return fs::exists(one, unknown); });
+  return begun != all.end() ? *begun : all.empty() ? fs::path() : all.front();
 }
 
 KeptWork::KeptWork(const Json& model, const PredictOptions& options,
                    const std::vector<std::string>& places)
     : of_parts_(key_of_parts(model, options)),
       of_outcomes_(of_parts_ + key_of_outputs(options, places)),
+      of_places_(key_of_places(places)),
       keeps_outcomes_(options.points_table.empty() && !options.map && !options.probability_map),
       results_(folder_to_resume(options).empty() ? private_.emplace().path() / "predict.partial"
                                                  : folder_to_resume(options, places)) {
-  if (!fs::exists(results_.folder()) || !options.part.empty()) return;
+  if (!options.part.empty()) return;
+  if (!fs::exists(results_.folder())) {
+    for (const fs::path& folder :
+         {options.map_folder, options.outline_folder, options.result_folder}) {
+      for (const fs::path& other : partial_folders_in(folder))
+        tell_status(other.string() +
+                    " has the results of other files or folders, so it is not used");
+    }
+    return;
+  }
   tell_status(
       results_.has(of_parts_)
           ? "going on with the results in " + results_.folder().string()
@@ -112,7 +148,11 @@ KeptWork::File KeptWork::identify(const PictureOrigin& origin, const fs::path& r
 }
 
 std::string KeptWork::key_of(const Picture& picture, std::size_t part) const {
-  return of_parts_ + picture.file_key + std::to_string(part) + " " + picture.name;
+  const std::string start = of_parts_ + picture.file_key + std::to_string(part) + " ";
+  const std::string name = picture.source ? "source " + std::to_string(*picture.source)
+                                          : fs::path(picture.name).filename().string();
+  // 0.6.0 has used the path as it was typed.
+  return start + (name != picture.name && results_.has(start + picture.name) ? picture.name : name);
 }
 
 std::optional<ComputedPart> KeptWork::part(const std::string& key) const {
@@ -121,7 +161,9 @@ std::optional<ComputedPart> KeptWork::part(const std::string& key) const {
 }
 
 void KeptWork::keep(const std::string& key, const std::string& marks, const ComputedPart& result) {
-  std::call_once(signed_, [this] { results_.put(of_parts_, "", ""); });
+  std::call_once(signed_, [this] {
+    for (const std::string& own : {of_parts_, of_places_}) results_.put(own, "", "");
+  });
   results_.put(key, marks, write_part(result, {}));
 }
 
@@ -135,11 +177,10 @@ std::optional<ImageOutcome> KeptWork::outcome(const std::string& file_key,
   return bytes && keeps_outcomes_ ? read_outcome(std::move(*bytes)) : std::nullopt;
 }
 
-void KeptWork::keep(const Picture& picture, std::size_t parts, const ImageOutcome& outcome) {
+void KeptWork::keep(const Picture& picture, const ImageOutcome& outcome) {
   if (!keeps_outcomes_) return;
   results_.put(of_outcomes_ + picture.file_key + picture.name, picture.marks,
                write_outcome(outcome));
-  for (std::size_t part = 0; part < parts; ++part) results_.erase(key_of(picture, part));
 }
 
 }  // namespace frag::trainer

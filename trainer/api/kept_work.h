@@ -14,8 +14,9 @@
 
 namespace frag::trainer {
 
-// Beside the first output that is an ordinary file or folder; empty if there is none. Predictions
-// of other `places` may share a folder of maps.
+// Beside an output that is an ordinary file or folder: one that has work on these `places` already,
+// or else the first. Empty if there is none. Predictions of other places may share a folder of
+// maps.
 std::filesystem::path folder_to_resume(const PredictOptions& options,
                                        const std::vector<std::string>& places = {});
 
@@ -41,13 +42,13 @@ class KeptWork {
 
   bool has_outcome(const std::string& file_key, const std::string& name) const;
   std::optional<ImageOutcome> outcome(const std::string& file_key, const std::string& name) const;
-  // In place of its parts, unless a later run needs these for points or for a map in memory.
-  void keep(const Picture& picture, std::size_t parts, const ImageOutcome& outcome);
+  // Its parts stay: the outcome has names and paths as they were typed, and they do not.
+  void keep(const Picture& picture, const ImageOutcome& outcome);
 
  private:
   std::string digest_of(const std::filesystem::path& file);
 
-  const std::string of_parts_, of_outcomes_;
+  const std::string of_parts_, of_outcomes_, of_places_;
   const bool keeps_outcomes_;
   std::optional<PrivateFolder> private_;
   KeptResults results_;

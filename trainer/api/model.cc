@@ -8,6 +8,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/export/threads.h"
 #include "libfrag/report/table_output.h"
 #include "trainer/api/checked_call.h"
@@ -209,6 +210,7 @@ ModelReport Model::report(const fs::path& page, const ModelReportOptions& option
       test->add_to(facts);
     }
     const std::string html = write_report(facts);
+    record_place(PlaceKind::pictures, page);
     file.write(html);
     file.commit();
     const Json json{{"report", page.string()},
@@ -235,6 +237,7 @@ std::string Model::export_to(const fs::path& file, const ExportOptions& options)
                     {"--licence", !options.licence.empty() && form != kBioimageio}},
                    "only a package for bioimageio has documentation");
     if (form == kPortable || form == kBioimageio || form == kQupath) {
+      if (!options.sample.empty()) record_place(PlaceKind::exports, file);
       return trainer::export_portable(
           *impl_->method,
           {file.stem(), impl_->method->card(), trainer::read_run_record(impl_->path)}, file,

@@ -6,6 +6,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/recipe/asked_recipe.h"
+#include "libfrag/dataset/user_record.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "trainer/model/predict/open_pictures.h"
 #include "trainer/model/predict/predictor.h"
@@ -93,7 +94,13 @@ PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
                              const PredictOptions& options)
     : side_by_side_(card.target == Target::pixel || !card.views.empty()),
       has_region_(!options.region.empty()),
-      region_(options.region) {
+      region_(options.region),
+      withdrawn_elsewhere_(all_recorded_withdrawals()) {
+  std::set<std::filesystem::path> folders;
+  for (const std::filesystem::path place : input.places)
+    folders.insert(is_directory(place) ? place : absolute(place).parent_path());
+  for (const std::filesystem::path& folder : folders)
+    withdrawn_.merge(recorded_withdrawals(folder, "", folder));
   const bool of_pixels = card.target == Target::pixel;
   PictureRules rules = rules_of(card);
   rules.angles = options.angles;
@@ -158,6 +165,9 @@ void PredictReader::read(KeptWork* kept, const Calls& calls) const {
         picture.file = number;
         picture.file_key = file.key;
         picture.marks += " " + file.marks;
+        if (has_any_of(picture.marks, withdrawn_)) return leave(picture.name, "it was withdrawn");
+        if (has_any_of(picture.marks, withdrawn_elsewhere_))
+          picture.remarks.push_back({"it was withdrawn from one of your datasets", true});
         try {
           region_.apply(origin, picture);
         } catch (const Error& error) {

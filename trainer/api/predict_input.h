@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/dataset/withdrawal_marks.h"
 #include "trainer/api/kept_work.h"
 #include "trainer/model/predict/read_ahead.h"
 #include "trainer/model/predict/region.h"
@@ -49,6 +50,8 @@ class PredictReader {
  private:
   const bool side_by_side_, has_region_;
   const RegionRule region_;
+  Marks withdrawn_;  // from datasets of the same folders
+  const Marks withdrawn_elsewhere_;
   std::set<std::string> fields_;
   std::vector<std::unique_ptr<PictureSource>> sources_;
 };

@@ -120,7 +120,7 @@ class PixelPrediction final : public PredictRun {
     ImageOutcome made;
     if (files() != nullptr) made.files = files()->write(picture, map, classifier_, counted_);
     if (!options().result_folder.empty())
-      std::ranges::move(write_result_map(options().result_folder, picture, map.labels),
+      std::ranges::move(write_result_map(shown_in_result_, picture, map.labels),
                         std::back_inserter(made.files.all));
     made.remarks = remarks_on(picture, made.files);
     if (points_) points_->add(picture, map);
@@ -264,6 +264,7 @@ class PixelPrediction final : public PredictRun {
   PixelParcels parcels_{classifier_, options().views};
   const PictureGroups group_rule_;
   const CountedClasses counted_;
+  ShownImages shown_in_result_{PlaceKind::result, options().result_folder};
   std::optional<PointDraw> points_;
   std::optional<TableOutput> by_group_;
   ClassAreas all_{counted_};

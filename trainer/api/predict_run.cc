@@ -87,9 +87,11 @@ void PredictRun::open_files() {
   if (!options_.table.empty()) table_.emplace(options_.table);
   if (options_.map_folder.empty() && options_.outline_folder.empty()) return;
   const bool joins = options_.outline_form == "regions";
-  files_.emplace(PictureFiles::Wanted{options_.map_folder, options_.outline_folder,
-                                      options_.map_form == "ome-tiff",
-                                      joins ? OutlineForm::regions : OutlineForm::tiles});
+  const std::vector<std::string>& places = input_.places;
+  const bool is_one_folder = places.size() == 1 && std::filesystem::is_directory(places[0]);
+  files_.emplace(PictureFiles::Wanted{
+      options_.map_folder, options_.outline_folder, options_.map_form == "ome-tiff",
+      joins ? OutlineForm::regions : OutlineForm::tiles, is_one_folder ? places[0] : "."});
 }
 
 Json PredictRun::compute_rest(const PredictReader& reader) {
@@ -229,7 +231,7 @@ void PredictRun::take(std::span<const Picture> pictures, PredictProgress& progre
             "its even regions have the class that the model surely gives to samples of them",
             {"to compute them too, give {}", {{"compute-all"}}}}});
     }
-    if (kept_) kept_->keep(pictures[i], parts.size(), outcome);
+    if (kept_) kept_->keep(pictures[i], outcome);
     count(std::move(outcome));
   };
   // An image has few views, whatever its size. An ordinary network takes one image at a time.

@@ -16,6 +16,7 @@
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/temporary_folder.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/image/encode.h"
 #include "libfrag/labels/scan_notes.h"
@@ -225,6 +226,7 @@ class AutoRun {
   // Most mistakes in the labels are plain at a glance, so this comes before the long work.
   void show_labels() const {
     const std::filesystem::path file = request_.model / kModelSheet;
+    record_place(PlaceKind::model, request_.model, data_.folder->catalog().id());
     try {
       const LabelSheet sheet = draw_label_sheet(*data_.folder, from_.sources);
       write_file_atomic(file, encode_png(sheet.picture));

@@ -64,6 +64,7 @@ void run(const EmbedArguments& arguments) {
   const auto [folder, fragments, computed] =
       embed_or_advise(arguments, *access, grid ? &*grid : nullptr);
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+  access->withdrawals().conclude();
   for (const std::string& note : access->notes()) tell_status(note);
   const Json& encoder = folder.description();
   const std::string root = std::filesystem::absolute(folder.path()).parent_path();

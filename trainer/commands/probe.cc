@@ -30,6 +30,7 @@ void run(const ProbeArguments& arguments) {
   const auto began = std::chrono::steady_clock::now();
   const Probe fitted = probe(arguments.request, *access);
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
+  access->withdrawals().conclude();
   write_file_atomic(arguments.output, fitted.network.weights());
   for (const std::string& note : access->notes()) tell_status(note);
   std::printf("%s: last layer fitted to %s in %s\n", fitted.network.card().model.c_str(),

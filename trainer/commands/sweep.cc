@@ -178,9 +178,10 @@ void run(const SweepArguments& arguments) {
   if (file.evolves())
     evolve(file, settle, *access, sweep, arguments.dry_run ? Evolving::list : Evolving::train);
   name_others(sweep, bag);
+  if (!arguments.dry_run) sweep.train();
+  if (grid && !arguments.dry_run) grid->finish();
+  access->withdrawals().conclude();
   if (arguments.dry_run) return list_runs(sweep, arguments.json);
-  sweep.train();
-  if (grid) grid->finish();
   for (const std::string& note : access->notes()) tell_status(note);
   report(arguments, sweep, bag);
 }

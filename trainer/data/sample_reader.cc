@@ -10,6 +10,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/sampling/sampler.h"
+#include "libfrag/dataset/versions.h"
 #include "libfrag/fetch/places.h"
 #include "trainer/data/input_match.h"
 
@@ -173,6 +174,7 @@ void SampleReader::use(const WantedSet& wanted,
   try {
     connect(wanted);
     look_for_withdrawals(wanted);
+    access_->withdrawals().heed();
     work(access_);
     tell_new_notes();
   } catch (const Error& error) {
@@ -216,8 +218,12 @@ Access& SampleReader::connect(const WantedSet& wanted) {
       access_ = open_access(places, dataset, SourceCache::kDefaultBytes,
                             private_ ? private_->path() : std::filesystem::path());
     } catch (const Error& error) {
-      if (options_.data.empty() && !wanted.hosted && error.code() == Errc::unavailable)
-        heed_withdrawals(wanted.mirrors, dataset, nullptr);
+      if (options_.data.empty() && !wanted.hosted && error.code() == Errc::unavailable) {
+        std::erase_if(places, std::not_fn(is_mirror));
+        WithdrawalCheck of_ended(places, {}, dataset, nullptr);
+        of_ended.ask();
+        of_ended.await(std::chrono::seconds(2));
+      }
       throw;
     }
     next_look_ = {};
@@ -235,8 +241,12 @@ void SampleReader::look_for_withdrawals(const WantedSet& wanted) {
   constexpr int kPauseFactor = 50;
   const auto start = std::chrono::steady_clock::now();
   if (!options_.data.empty() || wanted.hosted || start < next_look_) return;
-  heed_withdrawals(wanted.mirrors, wanted.dataset, &access_->catalog(), &lookouts_);
+  access_->withdrawals().ask();
   next_look_ = start + kPauseFactor * (std::chrono::steady_clock::now() - start);
+}
+
+void SampleReader::conclude() const {
+  if (access_) access_->withdrawals().conclude();
 }
 
 void SampleReader::tell_new_notes() {

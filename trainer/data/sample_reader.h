@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/dataset/withdrawal_marks.h"
 #include "libfrag/fetch/private_folder.h"
-#include "libfrag/fetch/withdrawals.h"
 #include "trainer/data/fragment_set.h"
 #include "trainer/data/task_sample.h"
 
@@ -52,7 +52,7 @@ class SampleReader {
   // Otherwise it draws as sample_of_own() says, without the groups that the job reserves (for an
   // evaluation: trains on), and names how the dataset differs from the card. Throws Errc::bad_input
   // if the dataset's classes are not the card's; Withdrawn if the job's mirrors say so
-  // (withdrawals.h); otherwise errors as open_access and Sampler::draw.
+  // (withdrawal_check.h); otherwise errors as open_access and Sampler::draw.
   //
   // The sample reads through this object. After an error its next read starts with the first mirror
   // again, except after Errc::interrupted.
@@ -65,6 +65,9 @@ class SampleReader {
   // Calls `work` with the dataset, for other reads than those of a sample. Errors as open().
   void use(const WantedSet& wanted,
            const std::function<void(const std::shared_ptr<Access>&)>& work);
+
+  // As WithdrawalCheck::conclude(), for the dataset of the last call.
+  void conclude() const;
 
   const SampleReaderOptions& options() const { return options_; }
 
@@ -84,8 +87,7 @@ class SampleReader {
   std::string dataset_;                     // of access_
   std::vector<std::string> places_;         // of access_
   std::chrono::steady_clock::time_point next_look_;  // for withdrawals
-  WithdrawalClients lookouts_;
-  std::set<std::string> notes_;  // already told
+  std::set<std::string> notes_;                      // already told
 };
 
 }  // namespace frag::trainer

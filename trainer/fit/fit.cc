@@ -10,6 +10,7 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/withdrawal_marks.h"
 #include "trainer/data/input_match.h"
 #include "trainer/evaluation/metrics/calibration.h"
 #include "trainer/evaluation/metrics/scores.h"
@@ -81,6 +82,10 @@ History Fit::run() {
     train();
   } catch (const LossNotFinite& error) {
     throw LossNotFinite(error.what() + ("; " + kept()));
+  } catch (const Withdrawn& error) {
+    if (!kept_) throw;
+    throw Withdrawn(error.what() + (". The weights in " + task_.plan().run.string()) +
+                    " may have learned from them, so delete that folder");
   } catch (const Error& error) {
     const bool stopped = error.code() == Errc::interrupted;
     if (!stopped && (!kept_ || error.code() == Errc::usage)) throw;
@@ -166,6 +171,7 @@ void Fit::train() {
     throw_if_stopped();
     do_epoch(training_->position().epoch);
   }
+  task_.access().withdrawals().conclude();
   if (!task_.config().quiet) tell_end(folder_, history_, task_.watch(), reason_to_stop());
 }
 
@@ -216,6 +222,7 @@ EpochResult Fit::train_epoch(std::int64_t epoch) {
 }
 
 void Fit::after_batch(Progress& progress, std::int64_t fragments) {
+  task_.access().withdrawals().heed();
   const std::optional<double> joules = energy_.take();
   joules_ = joules && joules_ >= 0 ? joules_ + *joules : -1;
   progress.add(static_cast<std::uint64_t>(fragments));

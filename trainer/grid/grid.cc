@@ -510,6 +510,7 @@ std::string Grid::train(const GridData& data, const rounds::JobSpec& job, std::s
   }
   const rounds::JobStatus status = follow(running_.value(), phase);
   trained_ = std::exchange(running_, {});
+  if (data.copy() != nullptr) hosted_.emplace(data.catalog().id(), data.originals());
   require_not_stopped(status);
   return persist([&] { return link_.weights(status.weights); });
 }
@@ -544,15 +545,29 @@ void Grid::tidy() {
   if (!computed_ && !trained_ && hosted_.empty()) return;
   remove_computed();
   discard_unread_copy();
-  const Json copies = json_get<Json>(persist([&] { return link_.owner(); }), "copies", address());
-  std::erase_if(hosted_, [&](const auto& one) { return copies.contains(one.first); });
-  if (!hosted_.empty()) tell_status("the grid has deleted its copy of the images");
+  const auto owner = [&] { return persist([&] { return link_.owner(); }); };
+  // An aggregator of 0.6.0 would stop the jobs of other commands on the same copy.
+  if (trained_ && owner().contains("links")) {
+    for (const auto& copy : hosted_) {
+      unread_ = copy.first;
+      discard_unread_copy();
+    }
+  }
+  const Json copies = json_get<Json>(owner(), "copies", address());
+  const std::size_t sent = hosted_.size();
+  const bool remains =
+      std::erase_if(hosted_, [&](const auto& one) { return copies.contains(one.first); }) > 0;
   for (const auto& [id, originals] : std::exchange(hosted_, {})) {
     for (const std::filesystem::path& original : originals)
       forget_copy(original, {{}, file_, address(), id});
   }
+  if (sent > 0) {
+    tell_status(remains ? "the grid keeps a copy of the images until all jobs on it are removed; "
+                          "fragtrain job list shows them"
+                        : "the grid has deleted its copy of the images");
+  }
   if (const auto job = std::exchange(trained_, {}); job && !is_tidied_by_others()) {
-    tell_status("the grid keeps the images until: fragtrain job remove --job " +
+    tell_status("the grid keeps the weights until: fragtrain job remove --job " +
                 std::to_string(*job) + " --invitation " + shell_word(file_.string()));
   }
 }

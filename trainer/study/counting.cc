@@ -204,6 +204,8 @@ class StudyCounting {
       table.cell(row, "x") = std::to_string(one.drawn.x);
       table.cell(row, "y") = std::to_string(one.drawn.y);
     }
+    ShownImages(PlaceKind::study, study_.options.folder)
+        .add(page_of_table(table_).filename(), {study_.marks()});
     write_point_sheet(table_, record_, pictures(), "Then run the same study again.");
     table.write(table_);
     if (record_.points.size() > kept)

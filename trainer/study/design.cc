@@ -62,6 +62,10 @@ void join_results(Study& study) {
     if (!changed.empty())
       tell_warning(both + " were measured with different options (" + join(changed, ", ") +
                    "), which may shift their figures");
+    if (one.withdrawn > 0)
+      tell_warning({"withdrawn_images", options.names[i] + " has lost " +
+                                            count_of(one.withdrawn, "image") +
+                                            " through a withdrawal"});
     for (const std::string& warning : one.warnings) tell_warning(options.names[i] + ": " + warning);
   }
   if (options.leave_out.empty()) options.leave_out = first.leave_out;

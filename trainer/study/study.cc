@@ -29,6 +29,19 @@ std::vector<double> Study::pixel_sizes(const Condition* only, bool unenlarged) c
   return {sizes.begin(), sizes.end()};
 }
 
+std::string Study::marks() const {
+  std::string all;
+  for (const Condition& condition : conditions) {
+    for (const Specimen& specimen : condition.specimens) {
+      for (const StudyImage& image : specimen.members) {
+        if (!image.left_out.empty()) continue;
+        all += (image.marks.empty() && has_maps() ? kUnknownImage : image.marks) + " ";
+      }
+    }
+  }
+  return all;
+}
+
 std::vector<ImageTally> Study::tallies_of_results() const {
   std::vector<ImageTally> tallies(results.size());
   for (const Condition& condition : conditions) {

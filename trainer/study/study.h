@@ -96,6 +96,8 @@ struct Study {
   CountedClasses counted() const { return {model().classes, options.leave_out}; }
   // Of the measured images of one condition, or of all; ascending, each once, and 0 for unknown.
   std::vector<double> pixel_sizes(const Condition* only = nullptr, bool unenlarged = false) const;
+  // Of all images that count, as a ShownImages::Entry has them.
+  std::string marks() const;
   // In the order of `results`, without the images that a later result has replaced.
   std::vector<ImageTally> tallies_of_results() const;
 

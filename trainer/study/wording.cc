@@ -101,6 +101,9 @@ class StudyMethods {
     if (all.unfamiliar > 0)
       say("Of these, " + was(all.unfamiliar) + " marked as out of distribution, and included.");
     if (all.left_out > 0) say("A further " + was(all.left_out) + " left out.");
+    std::size_t withdrawn = 0;
+    for (const MeasuredResult& result : study_.results) withdrawn += result.withdrawn;
+    if (withdrawn > 0) say("A further " + was(withdrawn) + " withdrawn after the measurement.");
     if (study_.options.paired) say("The same specimens were measured in every condition.");
     if (const std::vector<double> sizes = study_.pixel_sizes(); sizes.front() > 0) {
       const std::string least = shown_number(sizes.front()), most = shown_number(sizes.back());

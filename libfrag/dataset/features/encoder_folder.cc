@@ -11,6 +11,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/base/user_cache.h"
+#include "libfrag/dataset/image_places.h"
 
 namespace frag {
 namespace {
@@ -19,7 +20,6 @@ namespace fs = std::filesystem;
 
 constexpr int kFeatureFormat = 1;
 constexpr std::size_t kEncoderDigits = 16;
-constexpr const char* kEncoderFile = "encoder.json";
 
 Json description_in(const fs::path& folder) {
   const fs::path file = folder / kEncoderFile;
@@ -65,6 +65,7 @@ EncoderFolder EncoderFolder::create(const fs::path& root, const Json& facts, std
   const std::string digest = digest_of_description(description);
   description["name"] = printable(name);
   EncoderFolder folder(root, digest, std::move(description));
+  if (root != usual_features_folder()) record_place(PlaceKind::features, root);
   if (fs::exists(folder.path() / kEncoderFile)) return folder;
   make_folders(folder.path());
   const FileLock only_writer = folder.lock();

@@ -14,6 +14,8 @@
 
 namespace frag {
 
+inline constexpr const char* kEncoderFile = "encoder.json";
+
 // features/ next to the cache of sources.
 std::filesystem::path usual_features_folder();
 

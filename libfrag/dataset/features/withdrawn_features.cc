@@ -10,6 +10,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/presence.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/features/encoder_folder.h"
@@ -57,7 +58,8 @@ DeletedFeatures delete_withdrawn_features(const fs::path& root, const Marks& mar
   if (marks.empty()) return deleted;
   const auto is_marked = [&marks](const std::string& mark) { return marks.contains(mark); };
   try {
-    for (const EncoderFolder& folder : EncoderFolder::all_in(root)) {
+    const std::vector<EncoderFolder> folders = EncoderFolder::all_in(root);
+    for (const EncoderFolder& folder : folders) {
       const FileLock no_writer = folder.lock();
       for (const fs::path& file : block_files_in(folder, since)) {
         throw_if_stopped();
@@ -71,6 +73,11 @@ DeletedFeatures delete_withdrawn_features(const fs::path& root, const Marks& mar
         }
       }
     }
+    for (const fs::path& other : entries_of(root)) {
+      if (std::ranges::count(folders, other, &EncoderFolder::path) == 0 &&
+          fs::exists(other / kEncoderFile))
+        throw Error(Errc::io, other.string() + " cannot be read; delete it");
+    }
   } catch (const fs::filesystem_error& error) {
     throw Error(Errc::io, "delete withdrawn features in " + error.path1().string() + ": " +
                               error.code().message());
@@ -78,9 +85,8 @@ DeletedFeatures delete_withdrawn_features(const fs::path& root, const Marks& mar
   return deleted;
 }
 
-void heed_in_feature_cache(const Marks& marks) {
+void heed_in_feature_cache(const Marks& marks, const fs::path& root) {
   constexpr std::chrono::seconds kCoarseClock{2};
-  const fs::path root = usual_features_folder();
   std::error_code absent;
   if (marks.empty() || !fs::exists(root, absent)) return;
   const fs::path record = root / "withdrawn" / xxh3_128_hex(join({marks.begin(), marks.end()}, ""));

@@ -22,8 +22,8 @@ DeletedFeatures delete_withdrawn_features(
     const std::filesystem::path& root, const Marks& marks,
     std::filesystem::file_time_type since = std::filesystem::file_time_type::min());
 
-// The same for what the usual folder has gained since the last call with these marks. For readers
+// The same for what the folder has gained since the last call with these marks. For readers
 // of mirrors: what fails is only noted.
-void heed_in_feature_cache(const Marks& marks);
+void heed_in_feature_cache(const Marks& marks, const std::filesystem::path& root);
 
 }  // namespace frag

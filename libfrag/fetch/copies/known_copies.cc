@@ -5,6 +5,7 @@
 #include <functional>
 #include <set>
 
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/folder_change.h"
@@ -148,7 +149,14 @@ std::vector<std::string> delete_copies_again(const fs::path& dataset) {
   for (const Json& one : json_get_or<std::vector<Json>>(read_user_record(dataset, kDeletedCopies),
                                                         "deleted", {}, what)) {
     const KnownCopy copy = hosted_from(one, what);
-    if (failed.contains(copy.invitation) || !fs::exists(copy.invitation)) continue;
+    if (failed.contains(copy.invitation)) continue;
+    if (!fs::exists(copy.invitation)) {
+      failed.insert(copy.invitation);
+      tell_note(copy.address +
+                " was not asked whether a backup has brought back a deleted copy, because " +
+                copy.invitation.string() + " is gone");
+      continue;
+    }
     try {
       delete_copy(copy);
     } catch (const Error& error) {

@@ -34,7 +34,7 @@ void forget_copy(const std::filesystem::path& dataset, const KnownCopy& copy);
 std::vector<std::int64_t> delete_copy(const KnownCopy& copy);
 
 // A grid's backup may bring back the copies that were deleted there, so the user's record keeps
-// them. Returns a sentence for each grid that fails. A grid whose invitation is gone is not asked.
+// them. Returns a sentence for each grid that fails. One whose invitation is gone gets a note.
 std::vector<std::string> delete_copies_again(const std::filesystem::path& dataset);
 
 std::string describe(const KnownCopy& copy);

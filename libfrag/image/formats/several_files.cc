@@ -12,6 +12,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/image/formats/read.h"
+#include "libfrag/image/formats/vendor_input.h"
 #include "libfrag/image/formats/vips_file.h"
 
 namespace frag {
@@ -97,6 +98,8 @@ std::vector<fs::path> other_files_of(const fs::path& image) {
     files = files_in_index(image);
   } else if (is_dicom_file(image)) {
     files = files_of_dicom_slide(image);
+  } else {
+    files = companions_of_vendor_file(image);
   }
   std::erase(files, image);
   std::ranges::sort(files);

@@ -41,16 +41,8 @@ std::string czi_family_of(const fs::path& file) {
 // Bio-Formats takes "Snap (1).czi" for a part of Snap.czi by its name alone. So it sees only those
 // files whose headers say so.
 fs::path czi_without_namesakes(const fs::path& file, const fs::path& folder) {
-  const std::optional<CziPart> own = czi_part_of(file);
-  const std::string family = czi_family_of(file);
-  std::vector<fs::path> parts{file};
-  for (const fs::directory_entry& entry :
-       fs::directory_iterator(file.parent_path(), fs::directory_options::skip_permission_denied)) {
-    if (!own || czi_family_of(entry.path()) != family) continue;
-    const std::optional<CziPart> other = czi_part_of(entry.path());
-    if (other && other->image == own->image && other->number != own->number)
-      parts.push_back(entry.path());
-  }
+  std::vector<fs::path> parts = companions_of_vendor_file(file);
+  parts.push_back(file);
   make_folders(folder);
   for (const fs::path& part : parts) {
     std::error_code error;
@@ -129,6 +121,28 @@ fs::path mrc_with_stated_sign(const fs::path& file, const fs::path& folder) {
 }
 
 }  // namespace
+
+std::vector<fs::path> companions_of_vendor_file(const fs::path& file) {
+  const std::string extension = lower_extension(file.string()), stem = file.stem();
+  const std::optional<CziPart> own = extension == ".czi" ? czi_part_of(file) : std::nullopt;
+  if (!own && extension != ".lif" && extension != ".oir") return {};
+  const auto belongs = [&](const fs::path& path) {
+    const std::string name = path.filename();
+    if (extension == ".lif") return path.stem() == stem && lower_extension(name) == ".lifext";
+    if (extension == ".oir")
+      return name.starts_with(stem + "_") && name.size() > stem.size() + 1 &&
+             name.find_first_not_of("0123456789", stem.size() + 1) == std::string::npos;
+    if (czi_family_of(path) != czi_family_of(file)) return false;
+    const std::optional<CziPart> other = czi_part_of(path);
+    return own && other && other->image == own->image && other->number != own->number;
+  };
+  std::vector<fs::path> files;
+  for (const fs::directory_entry& entry : fs::directory_iterator(
+           fs::absolute(file).parent_path(), fs::directory_options::skip_permission_denied)) {
+    if (belongs(entry.path())) files.push_back(file.parent_path() / entry.path().filename());
+  }
+  return files;
+}
 
 fs::path input_for_converter(const fs::path& file, const fs::path& folder) {
   if (!may_read(file)) return file;  // the converter says so

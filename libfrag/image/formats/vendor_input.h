@@ -4,8 +4,12 @@
 #pragma once
 
 #include <filesystem>
+#include <vector>
 
 namespace frag {
+
+// The files next to a CZI, LIF or OIR file that Bio-Formats reads with it. None for other formats.
+std::vector<std::filesystem::path> companions_of_vendor_file(const std::filesystem::path& file);
 
 // The path to convert in place of `file`: itself, or a link or copy of the same name in `folder`,
 // which is created if needed. Errc::io.

@@ -17,6 +17,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/folder.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/mixed_scales.h"
 #include "libfrag/dataset/user_record.h"
@@ -135,6 +136,7 @@ class Cutter {
                         : fs::exists(options_.dataset) ? Staging::Target::replaced
                                                        : Staging::Target::fresh;
     if (old != nullptr && jobs_.empty()) return without_images(*old);
+    record_place(PlaceKind::dataset, options_.dataset);
     Staging staging(options_.dataset, target);
     resumable(staging, [&] {
       read_all(staging);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
@@ -54,7 +55,13 @@ class Withdrawer {
                   "nothing was withdrawn from " + options_.dataset.string() +
                       " so far; name what to withdraw with --group NAME or --image NAME");
     }
-    if (!options_.dry_run) keep_record();
+    const std::map<std::string, std::string> originals = marks_of_originals();
+    if (!options_.dry_run) keep_record(originals);
+    for (const auto& original : originals) result_.marks.insert(original.second);
+    result_.marks.merge(all_recorded_withdrawals(options_.dataset));
+    result_.versions = json_get_or(read_user_record(options_.dataset, "withdrawals"), "versions",
+                                   result_.versions, "the record of withdrawals");
+    result_.versions.insert(result_.ended.begin(), result_.ended.end());
     if (options_.show) options_.show(result_);
     return std::move(result_);
   }
@@ -83,7 +90,7 @@ class Withdrawer {
 
  private:
   // Before the dataset changes, so that it is refused until an interrupted command is repeated.
-  void keep_record() {
+  void keep_record(const std::map<std::string, std::string>& originals) {
     for (const fs::path& images : {options_.folder, fs::path(old_.catalog().in_place())}) {
       if (!images.empty()) record_origin(options_.dataset, images);
     }
@@ -91,6 +98,7 @@ class Withdrawer {
     versions.insert(versions.end(), result_.ended.begin(), result_.ended.end());
     try {
       record_withdrawal(options_.dataset, changes() ? marks_ : result_.marks, versions);
+      record_originals(options_.dataset, originals);
     } catch (const Error& error) {
       if (error.code() != Errc::io) throw;
       result_.notes.push_back(std::string("only the dataset itself knows of this withdrawal, "
@@ -98,6 +106,28 @@ class Withdrawer {
                               error.what() +
                               "); set XDG_STATE_HOME, and run frag withdraw on the dataset again");
     }
+  }
+
+  // By the marks of their sources. The files are found by name in the folders of images.
+  std::map<std::string, std::string> marks_of_originals() {
+    std::map<std::string, std::string> marks;
+    std::set<std::string> folders = recorded_origins(options_.dataset);
+    if (!options_.folder.empty()) folders = {options_.folder};
+    for (const auto& [mark, name] : stripped_) {
+      for (const fs::path folder : folders) {
+        std::error_code away;
+        if (!fs::is_regular_file(folder / name, away) || !may_read(folder / name)) continue;
+        const FileReader file(folder / name);
+        marks[mark] = withdrawal_mark(sha256_of(file, 0, file.size()));
+      }
+    }
+    if (marks.size() < stripped_.size()) {
+      result_.notes.push_back(
+          "the original files of " + count_of(stripped_.size() - marks.size(), "stripped source") +
+          " were not found, so what other commands have made of those files was found only if it "
+          "has equal pixels; check your maps, results and studies yourself");
+    }
+    return marks;
   }
 
   // With its original name and group, as far as the key has them.
@@ -108,7 +138,7 @@ class Withdrawer {
     return row;
   }
 
-  // Passes over versions that are damaged.
+  // Passes over versions that are damaged, and keeps their folders for a note.
   void for_each_earlier(const std::function<void(const Catalog&)>& visit) const {
     for (const fs::path& path : kept_version_folders(options_.dataset)) {
       std::optional<DatasetFolder> version;
@@ -116,6 +146,7 @@ class Withdrawer {
         version.emplace(path, EvenIfWithdrawn());
       } catch (const Error& error) {
         if (error.code() == Errc::io) throw;
+        damaged_.insert(path);
         continue;
       }
       if (version->catalog().id() != result_.before) visit(version->catalog());
@@ -181,6 +212,7 @@ class Withdrawer {
         // A copy may have the same pixels in other bytes.
         if (!staying_files.contains(row.file.sha256))
           marks_.insert(withdrawal_mark(row.file.sha256));
+        if (version.stripped()) stripped_[withdrawal_mark(row.pixels)] = file_of_source(row.name);
         names_.insert({row.name, file_of_source(row.name)});
         hashes_.insert({stored.name, stored.group});
         if (!listed.insert(row.name).second) continue;
@@ -256,6 +288,8 @@ class Withdrawer {
           "groups that --groups or --survey has joined have one name; --images FOLDER takes them "
           "from your table instead");
     }
+    for (const fs::path& version : damaged_)
+      notes.push_back(version.string() + " is damaged, and was not searched for them; delete it");
     if (catalog.stripped()) {
       notes.emplace_back(
           "a stripped dataset recognises only these pixels, so take the images out of your folder "
@@ -286,8 +320,10 @@ class Withdrawer {
   Marks recorded_;  // of earlier withdrawals, which a restored dataset may hold again
   std::map<std::string, std::string> key_;
   Marks marks_;
-  std::set<std::string> names_;   // of withdrawn sources and their files
-  std::set<std::string> hashes_;  // their names and groups as the tables have them
+  std::set<std::string> names_;                  // of withdrawn sources and their files
+  std::set<std::string> hashes_;                 // their names and groups as the tables have them
+  std::map<std::string, std::string> stripped_;  // the files of such sources, by their marks
+  mutable std::set<fs::path> damaged_;
   Withdrawal result_;
 };
 

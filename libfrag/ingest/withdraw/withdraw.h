@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,7 +32,10 @@ struct Withdrawal {
   std::vector<WithdrawnSource> sources;
   std::vector<std::string> ended;  // the ids of the versions here that hold them
   std::vector<ModelUse> models;    // in the order of the options
-  Marks marks;  // of all images that are withdrawn from the dataset, now and before
+  // Of all images that are withdrawn from the dataset, now and before, and of the files that they
+  // were stripped from.
+  Marks marks;
+  std::set<std::string> versions;  // the ids of all that may hold them, also of earlier withdrawals
   std::vector<std::string> notes;  // what may remain of them in this dataset
 };
 

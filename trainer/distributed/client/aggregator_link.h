@@ -154,7 +154,8 @@ class AggregatorLink {
   // from one thread at a time.
   void send_data(const std::string& id, const std::string& name, const FileReader& file,
                  const std::function<void(std::uint64_t)>& sent);
-  // Deletes that copy, or what has arrived of it, unless a job reads it.
+  // Deletes that copy, or what has arrived of it, unless a job needs it. A finished training does
+  // not.
   void remove_unread_data(const std::string& id);
 
   // Forgets a finished job and deletes its files.

@@ -34,6 +34,7 @@ JobData::JobData(const JobSettings& settings, const std::vector<std::string>& pl
     SampleSpec& sample = job.evaluation->sample;
     sample.count = std::min(kEvaluationCount, sampler->draw(sample).size());
   }
+  access->withdrawals().conclude();
 }
 
 std::vector<std::string> JobData::warnings() const {

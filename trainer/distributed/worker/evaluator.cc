@@ -58,6 +58,7 @@ void Evaluator::run() {
   if (!has_ended) return;
   membership_.say("the job has ended; " +
                   count_of(static_cast<std::uint64_t>(measured_), "version") + " measured");
+  reader_.conclude();
 }
 
 // The aggregator goes on offering the unmeasured versions of a stopped job.

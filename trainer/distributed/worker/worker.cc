@@ -11,8 +11,8 @@
 
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/withdrawal_marks.h"
 #include "libfrag/fetch/private_folder.h"
-#include "libfrag/fetch/withdrawals.h"
 #include "libfrag/rounds/abilities.h"
 #include "libfrag/rounds/result_writer.h"
 #include "trainer/data/batch_feed.h"
@@ -134,6 +134,7 @@ void Worker::run() {
   membership_.say("the job has ended; " + count_of(static_cast<std::uint64_t>(taken_), "result") +
                   " taken, " + std::to_string(late_) + " late");
   memory_.forget_others(TaskMemory::kNoJob);
+  reader_.conclude();
 }
 
 Offered<rounds::Lease> Worker::ask(double wait_s) {
@@ -183,6 +184,7 @@ void Worker::do_lease(const rounds::Lease& lease) {
   const auto after_step = [&](const TaskProgress&) {
     meter_->computed();
     check_();
+    sample.access->withdrawals().heed();
     heartbeat.expect_wanted();
     throttle_.pause();
   };

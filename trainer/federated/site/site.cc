@@ -7,6 +7,11 @@
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/dataset/image_places.h"
+#include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/user_record.h"
+#include "libfrag/dataset/versions.h"
+#include "libfrag/fetch/withdrawals.h"
 #include "libfrag/secure_aggregation/refusal.h"
 #include "libfrag/weights/model_weights.h"
 #include "trainer/data/input_match.h"
@@ -60,6 +65,19 @@ void warn_if_dark(const SiteData& data) {
   if (high >= kDarkest) return;
   tell_warning("the levels of these images reach only " + format_fixed(high, 0) +
                " of 255; ask the lead for contrast = \"stretch\" in the job's recipe");
+}
+
+// A withdrawal changes a dataset that the site was given, and deletes one that it has cut.
+void require_no_withdrawal(const SiteData& data) {
+  const DatasetFolder& dataset = *data.prepared().folder;
+  const fs::path file = dataset.path() / kDatasetFile;
+  Marks marks = recorded_withdrawals(dataset.path(), dataset.catalog().id());
+  const bool is_gone = !fs::exists(file);
+  marks.merge(is_gone ? all_recorded_withdrawals() : history_of(read_file(file)).withdrawn);
+  if (!is_gone && !holds_withdrawn(dataset.catalog(), marks)) return;
+  forget_in_caches(marks);
+  throw sums::Refusal("images were withdrawn from it during this job",
+                      "ask the lead to begin a new job with --force");
 }
 
 std::string score_text(const SiteScore& score) {
@@ -130,6 +148,7 @@ class SiteRun {
     if (request_.only_secure && !job.terms.secure)
       throw sums::Refusal("it takes part only in secure sums", "ask the lead for secure = true");
     task_ = site_task_from_json(job.task);
+    record_place(PlaceKind::site, request_.work);
     const SiteData& data = data_.emplace(choices_for_folder(), task_, request_.work);
     warn_if_dark(data);
     record_ = what_leaves(job, task_, data);
@@ -155,7 +174,10 @@ class SiteRun {
           task_.in_rounds ? rounds_work(scene) : exchange_work(scene);
       return Attendant(link_, participant_, job,
                        [&](const sums::Question& question) {
-                         return contribute(*work, scene.data, question, job);
+                         require_no_withdrawal(scene.data);
+                         Contribution made = contribute(*work, scene.data, question, job);
+                         require_no_withdrawal(scene.data);
+                         return made;
                        })
           .run();
     } catch (const Error& error) {

@@ -69,6 +69,7 @@ class RelabelledAccess : public Access {
 
   const Catalog& catalog() const override { return catalog_; }
   const SourceStore& store() const override { return inner_->store(); }
+  WithdrawalCheck& withdrawals() const override { return inner_->withdrawals(); }
 
   void read(const ReadRequest& request, const std::function<void(Fragment)>& visit) override {
     const SampleList list =

@@ -64,6 +64,7 @@ DoneTask do_file_task(const FileTask& task, const AfterStep& after_step) {
                         .checkpoint = task.checkpoint,
                         .start_digest = version.digest()};
   TaskResult result = do_or_say_diverged(input, task.keep, after_step);
+  reader.conclude();
   write_file_atomic(task.output, result.file);
   std::filesystem::remove(task.checkpoint);
   return {.lease = lease, .result = std::move(result)};

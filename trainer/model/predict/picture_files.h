@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The files that a prediction writes for each image: its maps and its outlines.
+// The files that a prediction writes for each image: its maps and its outlines. None replaces that
+// of another image without a word.
 #pragma once
 
 #include <filesystem>
@@ -8,6 +9,7 @@
 #include <set>
 #include <string>
 
+#include "libfrag/fetch/shown_images.h"
 #include "trainer/model/predict/class_map.h"
 #include "trainer/model/predict/geojson.h"
 
@@ -22,6 +24,7 @@ class PictureFiles {
     std::filesystem::path maps, outlines;  // folders; empty: none
     bool ome_tiff = false;                 // instead of PNG
     OutlineForm outline_form = OutlineForm::tiles;
+    std::filesystem::path images{};  // the folder in which the names of the images begin
   };
 
   // Creates the folders.
@@ -47,10 +50,14 @@ class PictureFiles {
  private:
   std::string next_stem(const std::string& picture);
   std::filesystem::path write_overlaid(const std::string& stem, const Picture& picture,
-                                       const Overlay& overlay) const;
+                                       const Overlay& overlay);
+  std::filesystem::path make_way(ShownImages& shown, const std::string& name,
+                                 const Picture& picture);
 
   const Wanted wanted_;
+  ShownImages maps_{PlaceKind::maps, wanted_.maps}, outlines_{PlaceKind::maps, wanted_.outlines};
   std::set<std::string> taken_;
+  std::set<std::string> told_;  // the kinds of replacements
 };
 
 }  // namespace frag::trainer

@@ -8,6 +8,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/report/html.h"
 #include "trainer/evaluation/point_count/point_table.h"
 #include "trainer/model/pixels/planes.h"
@@ -58,6 +59,7 @@ void PointDraw::write() {
   record_.images = areas_.images();
   record_.shares = areas_.shares_of_pixels();
   record_.square_micrometres = areas_.square_micrometres();
+  record_place(PlaceKind::pictures, page_of_table(table_));
   write_point_sheet(table_, record_, pictures_,
                     "Then run <code>fragtrain count " +
                         html_text(shell_word(table_.filename().string())) + "</code>.");

@@ -43,6 +43,11 @@ bool fits_result(const MeasuredImage& image, const MeasuredResult& result) {
          std::max(image.width, image.height) <= kMaxEdge;
 }
 
+void list_files(ShownImages& listed, const MeasuredImage& image) {
+  for (const char* ending : {".mask", ".jpg"})
+    listed.add(fs::path(kResultMaps) / (image.key + ending), {image.marks});
+}
+
 }  // namespace
 
 LabelImage MeasuredResult::map_of(const MeasuredImage& image) const {
@@ -78,7 +83,8 @@ MeasuredImage measured_image_of(const Picture& picture) {
           .key = xxh3_128_hex(picture.file_key + page + part + source),
           .width = picture.tiling.width(),
           .height = picture.tiling.height(),
-          .place = place};
+          .place = place,
+          .marks = std::string(trimmed(picture.marks))};
 }
 
 Json to_json(const MeasuredImage& image) {
@@ -92,6 +98,7 @@ Json to_json(const MeasuredImage& image) {
             {"place", {place.x, place.y, place.pixel_width, place.pixel_height}},
             {"pixel_size", place.micrometres_per_pixel},
             {"pixels", image.pixels}};
+  if (!image.marks.empty()) json["marks"] = image.marks;
   if (image.unfamiliar) json["unfamiliar"] = *image.unfamiliar;
   return json;
 }
@@ -108,6 +115,7 @@ MeasuredImage measured_image_from_json(const Json& json, const std::string& what
   get("pixels", image.pixels);
   const auto [x, y, across, down] = json_get<std::array<double, 4>>(json, "place", what);
   image.place = {x, y, across, down, json_get<double>(json, "pixel_size", what)};
+  if (json.contains("marks")) get("marks", image.marks);
   if (json.contains("unfamiliar")) get("unfamiliar", image.unfamiliar.emplace());
   return image;
 }
@@ -118,6 +126,7 @@ void begin_result(const fs::path& folder, const std::vector<std::string>& places
     throw Error(Errc::usage, folder.string() + " has other files" + remedy);
   std::string paths;
   for (const std::string& place : places) paths += (fs::weakly_canonical(place) / "").string();
+  record_place(PlaceKind::result, folder);
   const Json record{{"result_format", kResultFormat}, {"places", xxh3_128_hex(paths)}};
   if (fs::exists(folder / kResultRecord)) {
     Json earlier = record_of_result(folder);
@@ -130,9 +139,10 @@ void begin_result(const fs::path& folder, const std::vector<std::string>& places
   write_file_atomic(folder / kResultRecord, json_text(record));
 }
 
-std::vector<fs::path> write_result_map(const fs::path& folder, const Picture& picture,
+std::vector<fs::path> write_result_map(ShownImages& listed, const Picture& picture,
                                        const LabelImage& map) {
   constexpr std::int64_t kLargestKeptEdge = 6000;
+  const fs::path& folder = listed.folder();
   const std::int64_t edge = std::max({map.width(), map.height(), kLargestKeptEdge});
   const auto shown = [edge](std::int64_t length) {
     return std::max<std::int64_t>(1, length * kLargestKeptEdge / edge);
@@ -144,7 +154,9 @@ std::vector<fs::path> write_result_map(const fs::path& folder, const Picture& pi
   if (Json record = record_of_result(folder); record.erase("images") > 0)
     write_file_atomic(folder / kResultRecord, json_text(record));
   make_folders(folder / kResultMaps);
-  const std::string stem = folder / kResultMaps / measured_image_of(picture).key;
+  const MeasuredImage image = measured_image_of(picture);
+  list_files(listed, image);
+  const std::string stem = folder / kResultMaps / image.key;
   write_file_atomic(stem + ".mask", map.bytes());
   write_file_atomic(stem + ".jpg", encode_jpeg(on_screen(seen)));
   return {stem + ".mask", stem + ".jpg"};
@@ -165,10 +177,14 @@ void finish_result(const MeasuredResult& result) {
                {"images", Json::array()}});
   for (const Colour& one : result.colours)
     json["colours"].push_back({one.red, one.green, one.blue});
+  json.erase("withdrawn");
   std::set<std::string> keys;
+  ShownImages listed(PlaceKind::result, result.folder);
   for (const MeasuredImage& image : result.images) {
     json["images"].push_back(to_json(image));
     keys.insert(image.key);
+    if (result.unit == "pixel" && image.marks.empty() && !image.key.empty())
+      list_files(listed, image);
   }
   write_file_atomic(result.folder / kResultRecord, json_text(json) + "\n");
   std::error_code absent;
@@ -197,6 +213,7 @@ MeasuredResult read_result(const fs::path& folder) {
   get("methods", result.methods);
   get("warnings", result.warnings);
   get("shrink", result.shrink);
+  if (json.contains("withdrawn")) get("withdrawn", result.withdrawn);
   for (const auto& [red, green, blue] :
        json_get<std::vector<std::array<std::uint8_t, 3>>>(json, "colours", what))
     result.colours.push_back({red, green, blue});

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "libfrag/base/json.h"
+#include "libfrag/fetch/shown_images.h"
 #include "libfrag/image/draw.h"
 #include "trainer/model/predict/picture.h"
 
@@ -26,6 +27,7 @@ struct MeasuredImage {
   std::int64_t width = 0, height = 0;  // as the model saw it
   Footprint place{};
   std::vector<double> pixels{};  // by class; empty without area fractions
+  std::string marks{};           // as in Picture; empty for a group, and from 0.6.0
 };
 
 struct MeasuredResult {
@@ -40,6 +42,7 @@ struct MeasuredResult {
   std::vector<std::string> warnings{};  // on single images
   std::int64_t shrink = 1;              // how much coarser than a map's pixels the model looks
   std::vector<MeasuredImage> images{};
+  std::size_t withdrawn = 0;  // images that it has lost since
 
   // Only if the unit is the pixel. The picture is RGB, and may be smaller than the map.
   LabelImage map_of(const MeasuredImage& image) const;
@@ -53,9 +56,9 @@ MeasuredImage measured_image_from_json(const Json& json, const std::string& what
 
 // Errc::usage if the folder has other files, or the result of other `places`.
 void begin_result(const std::filesystem::path& folder, const std::vector<std::string>& places);
-// Returns the files.
-std::vector<std::filesystem::path> write_result_map(const std::filesystem::path& folder,
-                                                    const Picture& picture, const LabelImage& map);
+// `listed` is the list of the folder. Returns the files.
+std::vector<std::filesystem::path> write_result_map(ShownImages& listed, const Picture& picture,
+                                                    const LabelImage& map);
 // Also removes the maps of images that it no longer has.
 void finish_result(const MeasuredResult& result);
 
