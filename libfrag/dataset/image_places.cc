@@ -28,8 +28,8 @@ fs::path folder_of_places(PlaceKind kind) {
 
 fs::path full_path_of_place(const fs::path& path) {
   std::error_code unknown;
-  const fs::path full = fs::weakly_canonical(fs::absolute(path), unknown);
-  return ((unknown ? fs::absolute(path) : full) / "").parent_path();
+  const fs::path typed = fs::absolute(path, unknown), real = fs::weakly_canonical(typed, unknown);
+  return ((unknown ? typed : real) / "").parent_path();
 }
 
 }  // namespace

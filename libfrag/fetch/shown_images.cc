@@ -71,7 +71,7 @@ std::optional<ShownImages::Entry> ShownImages::add(const std::string& file, cons
   const auto known = entries_.find(file);
   std::optional<Entry> before =
       known == entries_.end() ? std::nullopt : std::optional(known->second);
-  if (before == own && fs::exists(folder_ / file)) return before;
+  if (before == own) return before;
   FileWriter writer(list_, read_);
   writer.write(json_text({file, own.marks, own.image}) + "\n");
   writer.flush();

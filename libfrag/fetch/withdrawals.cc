@@ -2,6 +2,7 @@
 #include "libfrag/fetch/withdrawals.h"
 
 #include <algorithm>
+#include <set>
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
@@ -136,7 +137,7 @@ class Sweeper {
       case PlaceKind::site:
         return clear_site(path);
       case PlaceKind::dataset:
-        if (holds_them(path)) done_.named.push_back(place);
+        if (!of_sites_.contains(path) && holds_them(path)) done_.named.push_back(place);
         return;
       case PlaceKind::model:
       case PlaceKind::exports:
@@ -148,7 +149,7 @@ class Sweeper {
   }
 
   bool is_of_versions(const ImagePlace& place) const {
-    return place.version.empty() || clearing_.versions.contains(place.version);
+    return place.version.empty() || std::ranges::count(clearing_.versions, place.version) > 0;
   }
 
   // An unfinished dataset has no table, so it may hold any image.
@@ -228,7 +229,7 @@ class Sweeper {
 
   // The site cuts its images again for the next job.
   void clear_site(const fs::path& folder) {
-    const fs::path dataset = folder / kDatasetInFolder;
+    const fs::path dataset = *of_sites_.insert(folder / kDatasetInFolder).first;
     if (!fs::exists(dataset) || !holds_them(dataset) ||
         !announce("the dataset of the site " + folder.string() +
                   ", which declines the rest of its job"))
@@ -243,6 +244,7 @@ class Sweeper {
   const Clearing& clearing_;
   const Marks& marks_;
   const bool is_reader_;
+  std::set<fs::path> of_sites_;  // datasets, which a dry run must not name as remaining
   Cleared done_;
 };
 

@@ -6,7 +6,6 @@
 
 #include <cstdint>
 #include <filesystem>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -29,9 +28,9 @@ ImagePlace place_at(const std::filesystem::path& folder);
 
 struct Clearing {
   Marks marks;
-  std::filesystem::path dataset{};   // which loses them itself
-  std::set<std::string> versions{};  // the ids of its versions that may hold them
-  std::vector<ImagePlace> given{};   // besides the usual and the recorded ones
+  std::filesystem::path dataset{};      // which loses them itself
+  std::vector<std::string> versions{};  // the ids of its versions that may hold them
+  std::vector<ImagePlace> given{};      // besides the usual and the recorded ones
   bool dry_run = false;
 };
 

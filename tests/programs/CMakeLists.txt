@@ -250,6 +250,10 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/grid_work_test.py)
   frag_script_test("a prediction is the same after kills, in parts and on a grid" PRELOADED
     SCRIPT fragtrain/predict_parts_test.py)
+  frag_script_test("a marked image is withdrawn from every place, or the place is named" PRELOADED
+    SCRIPT marked_image_test.py)
+  frag_script_test("every reader of mirrors heeds a withdrawal at a troubled origin" PRELOADED
+    SCRIPT lagging_mirror_test.py)
   frag_script_test("an owner computes beside the workers, and waits for none of them" PRELOADED
     SCRIPT fragtrain/shared_work_test.py)
   frag_script_test("fragtrain learns from slides, and maps regions, glass and tiles" PRELOADED

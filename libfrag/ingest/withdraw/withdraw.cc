@@ -56,12 +56,11 @@ class Withdrawer {
                       " so far; name what to withdraw with --group NAME or --image NAME");
     }
     const std::map<std::string, std::string> originals = marks_of_originals();
+    result_.versions = history_of(old_.dataset_json()).ancestors;
+    result_.versions.insert(result_.versions.end(), result_.ended.begin(), result_.ended.end());
     if (!options_.dry_run) keep_record(originals);
     for (const auto& original : originals) result_.marks.insert(original.second);
     result_.marks.merge(all_recorded_withdrawals(options_.dataset));
-    result_.versions = json_get_or(read_user_record(options_.dataset, "withdrawals"), "versions",
-                                   result_.versions, "the record of withdrawals");
-    result_.versions.insert(result_.ended.begin(), result_.ended.end());
     if (options_.show) options_.show(result_);
     return std::move(result_);
   }
@@ -94,10 +93,8 @@ class Withdrawer {
     for (const fs::path& images : {options_.folder, fs::path(old_.catalog().in_place())}) {
       if (!images.empty()) record_origin(options_.dataset, images);
     }
-    std::vector<std::string> versions = history_of(old_.dataset_json()).ancestors;
-    versions.insert(versions.end(), result_.ended.begin(), result_.ended.end());
     try {
-      record_withdrawal(options_.dataset, changes() ? marks_ : result_.marks, versions);
+      record_withdrawal(options_.dataset, changes() ? marks_ : result_.marks, result_.versions);
       record_originals(options_.dataset, originals);
     } catch (const Error& error) {
       if (error.code() != Errc::io) throw;

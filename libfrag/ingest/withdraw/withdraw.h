@@ -6,7 +6,6 @@
 
 #include <filesystem>
 #include <functional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -35,8 +34,8 @@ struct Withdrawal {
   // Of all images that are withdrawn from the dataset, now and before, and of the files that they
   // were stripped from.
   Marks marks;
-  std::set<std::string> versions;  // the ids of all that may hold them, also of earlier withdrawals
-  std::vector<std::string> notes;  // what may remain of them in this dataset
+  std::vector<std::string> versions;  // the ids of all that may hold them, wherever they are
+  std::vector<std::string> notes;     // what may remain of them in this dataset
 };
 
 struct WithdrawOptions {

@@ -9,7 +9,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/fetch/mirror_copy.h"
-#include "libfrag/fetch/withdrawals.h"
+#include "libfrag/fetch/withdrawal_check.h"
 #include "libfrag/ingest/cut/cut.h"
 #include "tests/libfrag/fetch/fault_proxy.h"
 #include "tests/libfrag/fetch/fetch_bench.h"
@@ -146,10 +146,12 @@ TEST_CASE("all mirrors are asked for withdrawals at once, over connections that 
   Meeting meeting(2, "/files/");
   const test::TestMirror one(bench.dataset, meeting.watch()), two(bench.dataset, meeting.watch());
   const Catalog& catalog = bench.folder.catalog();
-  WithdrawalClients clients;
-  heed_withdrawals({one.url(), two.url()}, catalog.id(), &catalog, &clients);
+  WithdrawalCheck check({one.url(), two.url()}, {}, catalog.id(), &catalog);
+  check.ask();
+  check.conclude();
   CHECK(meeting.took_place());
-  heed_withdrawals({one.url(), two.url()}, catalog.id(), &catalog, &clients);
+  check.ask();
+  check.conclude();
   CHECK(one.connections() + two.connections() == 2);
 }
 

@@ -177,10 +177,13 @@ def check_auto(grid, workers):
     assert list(jobs()) == [job], "it has found its job again, and removed the others"
     record = json.loads(Path("model/auto.json").read_text())
     assert "joined with the heads" in [one["chosen"] for one in record["choices"]], record
-    assert len(copies()) == 1 and not holders("private1")
+    assert not copies() and not holders("private1")
+    said = auto.log.read_text()
+    assert "has deleted its copy" in said and "keeps the weights" in said, said
+    assert "keeps the images" not in said and not jobs()[job]["stopped"]
 
     run("frag withdraw model/dataset.frag --image bag/private0.png")
-    assert not copies() and not Path("model/auto-training/copy.frag").exists()
+    assert not Path("model/auto-training/copy.frag").exists()
 
 
 def check_clusters():

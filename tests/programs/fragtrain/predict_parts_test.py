@@ -143,6 +143,53 @@ def check_shared_folder():
     assert "added 0" in run(f"{line} new/1.png --part 1/1")
 
 
+def check_spellings():
+    """Each join finds the parts, so it only reads them, and leaves nothing of them behind."""
+    files, whole = "new/1.png new/2.tif", os.path.abspath("new")
+    for parts, join in [
+        ("new --result out/r", "new --result out/r --map out/m"),
+        ("new --result out/r", "new/ --result ./out/r/ -o out/a.csv"),
+        ("./new --map out/m", f"{whole} --geojson out/g --map out/m"),
+        (f"{files} --map out/m", f"{whole}/2.tif ./new/1.png --map out/m"),
+        ("new more/images -o out/a.csv", "more/images/ ./new -o out/b.csv --by-group out/a.csv"),
+    ]:
+        line = "fragtrain predict mapper --threads 1 --group (.)"
+        for part in 1, 2:
+            run(f"{line} {parts} --part {part}/2")
+        assert "added 0" in run(f"{line} {join} --part 1/1"), join
+        run(f"{line} {join}")
+        assert not list(Path("out").rglob("*.partial")), join
+        outputs()
+    kill_when(line_of("filters"), has_row("1.png"))
+    assert "added 2 " in run(f"{line_of('filters', whole)} --part 1/1")  # the pages of 2.tif
+    outputs()
+
+
+def check_namesakes():
+    """The usual name goes to the newest map, and no other image loses its own in silence."""
+
+    def predict(folder):
+        line = f"fragtrain predict mapper {folder} --map out --geojson out --json --threads 1"
+        said = json.loads(run(line))
+        told = [one for one in said["warnings"] + said["notes"] if one.startswith("out/")]
+        return told, Path("out/1.png.labels.png").read_bytes()
+
+    for turn, folder in enumerate(("aged", "cast")):
+        os.mkdir(folder)
+        Image.open("new/1.png").rotate(100 + 20 * turn).save(f"{folder}/1.png")
+    told, aged = predict("aged")
+    assert not told and predict("./aged/") == ([], aged)
+    (warning,), cast = predict("cast")
+    assert "aged/1.png, so it is now in out/earlier-aged" in warning and cast != aged
+    assert Path("out/earlier-aged/1.png.labels.png").read_bytes() == aged
+    assert len(os.listdir("out/earlier-aged")) == 3 == len(os.listdir("out")) - 1
+    Image.open("new/1.png").rotate(140).save("cast/1.png")
+    assert "its image has changed" in predict("cast")[0][0]
+    shutil.rmtree("state/libfrag/maps")
+    assert "no record of whose" in predict("aged")[0][0]
+    outputs()
+
+
 def check_groups_of_files():
     """They are sought below the folder that all named files share."""
     for name in "x/p/a.png", "x/p/b.png", "y/p/c.png":
@@ -200,6 +247,8 @@ def main():
                 assert outputs() == expected[kind], (kind, way)
         check_nothing_stale(expected["filters"])
         check_shared_folder()
+        check_spellings()
+        check_namesakes()
         check_groups_of_files()
         check_withdrawal_of_channels()
         grid.open()

@@ -179,17 +179,19 @@ void finish_result(const MeasuredResult& result) {
     json["colours"].push_back({one.red, one.green, one.blue});
   json.erase("withdrawn");
   std::set<std::string> keys;
-  ShownImages listed(PlaceKind::result, result.folder);
   for (const MeasuredImage& image : result.images) {
     json["images"].push_back(to_json(image));
     keys.insert(image.key);
-    if (result.unit == "pixel" && image.marks.empty() && !image.key.empty())
-      list_files(listed, image);
   }
   write_file_atomic(result.folder / kResultRecord, json_text(json) + "\n");
   std::error_code absent;
   for (const auto& file : fs::directory_iterator(result.folder / kResultMaps, absent)) {
     if (is_result_key(file.path().stem()) && !keys.contains(file.path().stem())) fs::remove(file);
+  }
+  fs::remove(result.folder / kShownImages);
+  ShownImages listed(PlaceKind::result, result.folder);
+  for (const MeasuredImage& image : result.images) {
+    if (result.unit == "pixel" && image.left_out.empty()) list_files(listed, image);
   }
 }
 

@@ -35,3 +35,22 @@ TEST_CASE("every format of several files names its own files, and no others") {
     CHECK(is_in_folder_of_image(name, names) ==
           (has_folder && std::ranges::count(parts, name) > 0));
 }
+
+TEST_CASE("the files that Bio-Formats reads with a vendor file are parts of its image") {
+  const test::TempDir dir;
+  const auto czi = [](char image, char number) {
+    std::string header = std::string("ZISRAWFILE").append(74, '\0');
+    header[48] = image;
+    header[80] = number;
+    return header;
+  };
+  test::write_text(dir / "a.czi", czi(1, 0));
+  test::write_text(dir / "a (1).czi", czi(1, 1));
+  test::write_text(dir / "a (2).czi", czi(2, 0));
+  for (const char* name : {"a.lif", "a.lifext", "ab.lifext", "a.oir", "a_00001", "a_1_00001"})
+    test::write_text(dir / name, "");
+  for (const auto& [image, part] :
+       {std::pair{"a.czi", "a (1).czi"}, {"a.lif", "a.lifext"}, {"a.oir", "a_00001"}})
+    CHECK(other_files_of(dir / image) == std::vector{dir / part});
+  CHECK(other_files_of(dir / "a (2).czi").empty());
+}
