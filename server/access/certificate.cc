@@ -6,6 +6,7 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <ctime>
 #include <memory>
 #include <vector>
@@ -113,10 +114,11 @@ CertificateFacts facts_of(const Certificate& certificate, const std::string& hos
 }
 
 std::string CertificateFacts::problem(std::int64_t now) const {
-  constexpr std::int64_t kMonth = 31 * kDay;
+  // Clients renew it when a third of its life is left.
+  const std::int64_t notice = std::min<std::int64_t>(31 * kDay, (ends - begins) / 4);
   std::vector<std::string> problems;
   if (now < begins) problems.push_back("is valid only from " + day_of(begins));
-  if (now + kMonth > ends)
+  if (now + notice > ends)
     problems.push_back((now > ends ? "has ended on " : "ends on ") + day_of(ends));
   if (!fits_host) problems.emplace_back("is not for the name in --address");
   if (problems.empty()) return "";

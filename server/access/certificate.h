@@ -27,7 +27,8 @@ struct CertificateFacts {
   std::int64_t begins = 0, ends = 0;  // in seconds since 1970
   bool fits_host = false, suits_apple = false;
 
-  // Why browsers refuse it at that time, or will within a month; else empty.
+  // Why browsers refuse it at that time, or will within both a month and a quarter of its life;
+  // else empty.
   std::string problem(std::int64_t now) const;
 };
 
