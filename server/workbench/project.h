@@ -5,6 +5,7 @@
 // Thread-safe.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <filesystem>
 #include <mutex>
@@ -22,6 +23,8 @@ namespace frag::workbench {
 
 // The column with the names of those who have given a label.
 inline constexpr const char* kAuthor = "labelled_by";
+inline constexpr std::array kTablesWithAuthors{"corrections.csv", "sorted.csv", "strokes.csv",
+                                               "reviewed.csv", "points.csv"};
 
 // What was decided when the workbench was started.
 struct Terms {

@@ -6,14 +6,18 @@
 #include <map>
 #include <set>
 
+#include "libfrag/base/day.h"
 #include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/labels/tables/named_rows.h"
 #include "server/access/token_file.h"
 #include "server/workbench/laboratory/options.h"
+#include "server/workbench/laboratory/project_process.h"
 #include "server/workbench/laboratory/project_record.h"
-#include "server/workbench/project.h"
+#include "server/workbench/traces.h"
+#include "server/workbench/uploads.h"
 
 namespace frag::workbench {
 namespace {
@@ -32,13 +36,38 @@ std::map<std::string, std::string> links_of(const fs::path& state) {
   return links;
 }
 
+// Those of a project in which that name has given labels, as they would be with the name `to`.
+std::map<fs::path, NamedRows> tables_of_author(const fs::path& folder, const std::string& name,
+                                               const std::string& to) {
+  std::map<fs::path, NamedRows> tables;
+  const fs::path work = folder / kProjectFiles / "work";
+  for (const std::string& file : names_below(work)) {
+    if (std::ranges::count(kTablesWithAuthors, fs::path(file).filename()) == 0 ||
+        file.starts_with(kUploads) || fs::is_symlink(work / file))
+      continue;
+    NamedRows table(work / file, {}, {kAuthor});
+    const std::vector<NamedRows::Row> before = table.rows;
+    for (NamedRows::Row& row : table.rows) {
+      std::vector<std::string> authors = split_text(table.cell(row, kAuthor), ' ');
+      std::ranges::replace(authors, name, to);
+      table.cell(row, kAuthor) = join(authors, " ");
+    }
+    if (table.rows != before) tables.emplace(work / file, std::move(table));
+  }
+  return tables;
+}
+
 // A broken record could name anybody, so it is an error.
 void settle_projects_of_name(const fs::path& state, ActionLog& log, const Invited& invited) {
+  // No person can have such a name.
+  const std::string earlier = invited.name + "(before-" + day_of(std::time(nullptr)) + ")";
   std::vector<fs::path> folders;
   std::vector<std::string> names;
   for (const fs::path& folder : project_folders(state)) {
     const ProjectRecord record = read_project_record(folder);
-    if (!record.members.contains(invited.name)) continue;
+    if (!record.members.contains(invited.name) &&
+        (invited.is_returning || tables_of_author(folder, invited.name, earlier).empty()))
+      continue;
     folders.push_back(folder);
     names.push_back(in_quotes(printable(record.name)));
   }
@@ -46,17 +75,23 @@ void settle_projects_of_name(const fs::path& state, ActionLog& log, const Invite
   const std::string which = count_of(names.size(), "project") + " (" + join(names, ", ") + ")";
   if (invited.is_returning) return tell_status("the new link opens " + which);
   if (!invited.is_newcomer) {
-    throw Error(Errc::refused, "an earlier " + invited.name + " is a member of " + which +
+    throw Error(Errc::refused, "an earlier " + invited.name + " is a member or an author in " +
+                                   which +
                                    "; add --returning if this is the same person, or --newcomer "
                                    "to take the earlier one out of them");
   }
   for (const fs::path& folder : folders) {
+    fs::create_directory(folder / kProjectFiles);
+    const FileLock lock = FileLock::wait(folder / kProjectFiles / kWritingLock);
+    for (const auto& [file, table] : tables_of_author(folder, invited.name, earlier))
+      table.write(file);
     log.note(kByOperator, "change members",
              {{"project", folder.filename()}, {"remove", invited.name}});
     change_project_record(folder,
                           [&](ProjectRecord& record) { record.members.erase(invited.name); });
   }
   tell_status("the earlier " + invited.name + " has left " + which +
+              ", whose labels now name them " + earlier +
               "; frag laboratory hand-over gives a project to somebody else");
 }
 

@@ -19,7 +19,8 @@ std::vector<std::string> people_of(const std::filesystem::path& state);
 struct Invited {
   std::string name;
   bool renews = false;
-  // If projects have a member of that name without a link, one of these must say who this is.
+  // If projects have a member or author of that name without a link, one of these must say who this
+  // is.
   bool is_returning = false, is_newcomer = false;
 };
 
