@@ -160,13 +160,15 @@ std::vector<std::string> folders_below(const fs::path& root) {
 
 std::vector<int> numbered_in(const fs::path& folder, const char* file) {
   std::vector<int> numbers;
-  std::error_code absent;
-  for (const fs::directory_entry& entry : fs::directory_iterator(folder, absent)) {
+  std::error_code failure;
+  for (const fs::directory_entry& entry : fs::directory_iterator(folder, failure)) {
     const std::string name = entry.path().filename();
     const auto number = static_cast<int>(parse_integer(name).value_or(0));
     if (number > 0 && name == std::to_string(number) && fs::exists(entry.path() / file))
       numbers.push_back(number);
   }
+  if (failure && fs::is_directory(folder))
+    throw Error(Errc::io, "list " + folder.string() + ": " + failure.message());
   std::ranges::sort(numbers);
   return numbers;
 }

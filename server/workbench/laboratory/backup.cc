@@ -172,8 +172,8 @@ void compare_with_backup(const fs::path& state, std::vector<std::string>& proble
 void read_project(const fs::path& folder) {
   read_project_record(folder);
   const fs::path work = folder / kProjectFiles / "work";
-  std::error_code absent;
-  for (const fs::directory_entry& entry : fs::directory_iterator(work, absent)) {
+  if (!fs::exists(work)) return;
+  for (const fs::directory_entry& entry : fs::directory_iterator(work)) {
     if (entry.path().extension() == ".json") read_json(entry);
     if (entry.path().extension() == ".csv") rows_in(entry);
   }
@@ -253,6 +253,8 @@ Json check_state(const fs::path& state) {
     } catch (const Error& error) {
       if (error.code() == Errc::interrupted) throw;
       problems.emplace_back(error.what());
+    } catch (const fs::filesystem_error& error) {
+      problems.push_back("read " + error.path1().string() + ": " + error.code().message());
     }
   };
   const bool is_backup = fs::exists(state / kBackupFile);
