@@ -110,7 +110,13 @@ Finding port_of(const std::string& server, int port) {
 }
 
 Finding landlock() {
-  if (can_confine()) return {"Landlock", "keeps a laboratory's projects apart", ""};
+  if (can_confine()) {
+    return {"Landlock", "keeps a laboratory's projects apart",
+            std::filesystem::exists("/dev/nvidiactl")
+                ? "they can use an NVIDIA GPU only if frag laboratory gets --device, which lets "
+                  "them write below /proc"
+                : ""};
+  }
   return {"Landlock", "is missing or too old, so frag laboratory does not start",
           "use Linux 5.19 or later, with landlock in its boot option lsm; a container must allow "
           "the system calls landlock_*"};

@@ -15,8 +15,7 @@ namespace {
 
 struct LaboratoryArguments {
   std::string state, address, certificate, key, grid, encoder, records;
-  std::string name, project, target;
-  std::string device = "auto";
+  std::string name, project, target, device;
   std::vector<std::string> offers, programs;
   std::uint64_t quota = std::uint64_t{50} << 30;
   std::uint64_t disk = 0, min_free = std::uint64_t{256} << 20, task_memory = 0;
@@ -223,7 +222,8 @@ void add_laboratory(cli::Command& program) {
   command
       .option("--device", arguments->device,
               "Device to compute on: cpu, cuda, cuda:1, or auto (a GPU if one is usable)")
-      .value_name("DEVICE");
+      .value_name("DEVICE")
+      .default_text("auto, but without NVIDIA's GPUs, for which projects must write below /proc");
   command
       .option("--programs", arguments->programs,
               "Further folder with libraries or programs that projects need; may be repeated")

@@ -2,7 +2,6 @@
 #include "server/workbench/project_routes.h"
 
 #include <algorithm>
-#include <functional>
 #include <set>
 #include <vector>
 
@@ -115,15 +114,17 @@ Traces traces_in(const http::Request& request) {
   return traces_from_json(parse_json(http::read_body(request, kMostBytes), "the request"));
 }
 
-// From its first step on, the project refuses these files. If it has none, its task goes on.
+// From its first step on, the project refuses these files. If it has none, its task goes on. If the
+// traces lack marks of them, it only returns fuller `traces`.
 Json withdraw_traced(Project& project, Tasks& tasks, Labelling& labelling, const Traces& traces) {
   {
     const auto lock = project.lock();  // an upload is either among the files, or sees this
     record_withdrawal(dataset_of_training(project.work()), traces.marks, {});
   }
   const TracedFiles found = files_with_traces(project, traces);
-  const auto unmarked =
-      std::ranges::count_if(paths_of(project, found.named), std::not_fn(can_open));
+  Traces fuller = traces;
+  const std::uint64_t unread = found.unread + complete_traces(project, found.named, fuller);
+  if (fuller.marks != traces.marks) return {{"traces", to_json(fuller)}};
   Json done{{"files", 0}, {"models", 0}, {"results", 0}, {"originals", 0}};
   if (found.any()) {
     tasks.instead_of_task("images were withdrawn", [&] {
@@ -133,7 +134,7 @@ Json withdraw_traced(Project& project, Tasks& tasks, Labelling& labelling, const
     });
   }
   done["imported"] = count_imported_models(project);
-  done["unread"] = found.unread + static_cast<std::uint64_t>(unmarked);
+  done["unread"] = unread;
   return done;
 }
 

@@ -10,14 +10,15 @@
 #include <mutex>
 #include <utility>
 
+#include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/http/message.h"
 #include "libfrag/image/formats/bio_formats.h"
 #include "libfrag/image/formats/read.h"
 #include "libfrag/image/formats/several_files.h"
-#include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/image_files.h"
+#include "server/workbench/offered_folders.h"
 #include "server/workbench/surveyed.h"
 #include "server/workbench/uploads.h"
 #include "server/workbench/withdrawn_files.h"
@@ -138,6 +139,20 @@ bool has_one_colour(const fs::path& path) {
   }
 }
 
+// `is_part`: it is among the other files of an image.
+bool deserves_mark(const fs::path& path, bool is_part) {
+  const FileKind::Is kind = kind_of_file(path.parent_path(), path.filename()).is;
+  return (kind == FileKind::image || (kind == FileKind::other && !is_part)) &&
+         fs::file_size(path) > 0 && !has_one_colour(path);
+}
+
+// Of a file that cannot be read: it was deleted if a folder that is there lacks it.
+bool may_return(fs::path path) {
+  for (std::error_code away; !fs::exists(path, away) && path.has_relative_path();)
+    path = path.parent_path();
+  return is_away(path);
+}
+
 // Whether `is_meant` holds for a part of that length that neither begins nor ends within a word.
 // So "P-1" is a word of "P-1/a.png" and of "P-1_left.png", but not of "P-10.png".
 bool has_word(const std::string& name, std::size_t length,
@@ -190,12 +205,19 @@ Traces traces_from_json(const Json& json) {
 
 std::set<std::string> names_below(const fs::path& folder) {
   if (!fs::is_directory(folder)) return {};
-  const FolderWalk walk = walk_folder(folder);
-  FileNames names(walk.files.begin(), walk.files.end());
-  for (const Passed& one : walk.passed) {
-    if (one.why == Passed::dead_link || one.why == Passed::exported) names.insert(one.name);
+  FileNames names;
+  std::error_code failure;
+  for (fs::directory_iterator entry(folder, failure), end; entry != end; entry.increment(failure)) {
+    const std::string name = entry->path().filename();
+    if (name.starts_with('.')) continue;
+    if (entry->is_symlink() || !entry->is_directory()) {
+      names.insert(name);
+    } else {
+      for (const std::string& inner : names_below(*entry)) names.insert(below_root(name, inner));
+    }
   }
-  return names;
+  if (!failure || !fs::exists(folder)) return names;
+  throw Error(Errc::io, "list " + folder.string() + ": " + failure.message());
 }
 
 std::int64_t time_of_arrival(const fs::path& path) {
@@ -220,15 +242,12 @@ std::map<fs::path, std::string> marks_of_files(const Project& project, const Nam
   std::map<fs::path, std::string> marks;
   for (const fs::path& path : paths_of(project, named)) {
     const std::string name = path.lexically_relative(project.root());
+    if (masks.contains(name)) continue;
     if (!can_open(path)) {
       if (fs::is_symlink(path)) marks[path] = mark_of_link(project, fs::read_symlink(path));
-      continue;
-    }
-    const FileKind::Is kind = kind_of_file(path.parent_path(), path.filename()).is;
-    const bool is_image =
-        kind == FileKind::image || (kind == FileKind::other && !parts.contains(name));
-    if (is_image && !masks.contains(name) && fs::file_size(path) > 0 && !has_one_colour(path))
+    } else if (deserves_mark(path, parts.contains(name))) {
       marks[path] = mark_of_file(path);
+    }
   }
   return marks;
 }
@@ -270,6 +289,8 @@ Json find_patient(const Project& project, const std::string& patient) {
   } catch (const Error& error) {
     problem = error.what();
   }
+  if (!notes_on_away_folders(project).empty())
+    problem = "an offered folder is away, so the tables in it are unknown";
   Traces traces;
   if (!named.files.empty() || !named.uploads.empty()) traces = traces_of(project, named);
   traces.names.insert(mark_of_text(project, "word " + word));
@@ -307,7 +328,7 @@ TracedFiles files_with_traces(const Project& project, const Traces& traces) {
     if (is_symlink(path, gone) && traces.marks.contains(mark_of_link(project, read_symlink(path))))
       return true;
     if (!can_open(path)) {
-      if (!traces.sizes.empty() && is_symlink(path, gone)) ++found.unread;
+      if (!traces.sizes.empty()) ++found.unread;
       return false;
     }
     return traces.sizes.contains(file_size(path, gone)) &&
@@ -337,6 +358,49 @@ TracedFiles files_with_traces(const Project& project, const Traces& traces) {
   found.had_others = std::ranges::any_of(
       traces.marks, [&](const std::string& mark) { return removed.contains(mark); });
   return found;
+}
+
+std::uint64_t complete_traces(Project& project, const NamedFiles& named, Traces& traces) {
+  const std::size_t known = traces.marks.size();
+  const fs::path file = project.work() / "unread";  // no JSON, since a path need not be UTF-8
+  std::set<fs::path> originals, parts;
+  for (const std::string& path : split_text(fs::exists(file) ? read_file(file) : "", '\0')) {
+    if (!path.empty()) originals.insert(path);
+  }
+  const std::set<fs::path> recorded = originals;
+  for (const Json& entry : record_of_removed(project)) {
+    if (entry.contains("original") &&
+        traces.marks.contains(mark_of_link(project, entry["original"])))
+      originals.insert(entry["original"].get<fs::path>());
+  }
+  const auto add = [&](const fs::path& path, const std::string& mark) {
+    traces.marks.insert(mark);
+    if (fs::is_symlink(path) && mark == mark_of_link(project, fs::read_symlink(path)))
+      return void(originals.insert(fs::read_symlink(path)));
+    traces.sizes.insert(fs::file_size(path));
+  };
+  if (!named.files.empty() || !named.uploads.empty()) {
+    for (const auto& [path, mark] : marks_of_files(project, named)) add(path, mark);
+  }
+  std::uint64_t unread = 0;
+  for (const fs::path& path : paths_of(project, named))
+    unread += !fs::is_symlink(path) && !can_open(path) ? 1 : 0;
+  std::vector<fs::path> back;
+  std::erase_if(originals, [&](const fs::path& path) {
+    if (!traces.marks.contains(mark_of_link(project, path))) return false;  // another withdrawal's
+    if (!can_open(path)) return ++unread, !may_return(path);
+    for (const fs::path& part : other_files_of(back.emplace_back(path))) parts.insert(part);
+    return true;
+  });
+  for (const fs::path& part : parts) traces.marks.insert(mark_of_link(project, part));
+  for (const fs::path& path : back) {
+    if (deserves_mark(path, parts.contains(path))) add(path, mark_of_file(path));
+  }
+  if (traces.marks.size() == known && originals != recorded) {
+    const auto lock = project.lock();
+    write_file_atomic(file, join({originals.begin(), originals.end()}, std::string(1, '\0')));
+  }
+  return unread;
 }
 
 }  // namespace frag::workbench

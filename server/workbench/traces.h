@@ -35,7 +35,8 @@ struct Traces {
 Json to_json(const Traces& traces);
 Traces traces_from_json(const Json& json);
 
-// Of all files below a folder, which need not exist, with the links that lead nowhere.
+// Of all files below a folder, which need not exist, with the links that lead nowhere. Errc::io
+// if a part of it cannot be listed.
 std::set<std::string> names_below(const std::filesystem::path& folder);
 
 // When the file or the link came into the project, in seconds since 1970.
@@ -66,5 +67,10 @@ struct TracedFiles {
 };
 
 TracedFiles files_with_traces(const Project& project, const Traces& traces);
+
+// Adds the marks of these files of a withdrawal, and of the originals that were away when their
+// links left. Once it adds none, it has recorded those that are still away. Returns how many
+// files it cannot read.
+std::uint64_t complete_traces(Project& project, const NamedFiles& named, Traces& traces);
 
 }  // namespace frag::workbench

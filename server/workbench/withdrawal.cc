@@ -120,6 +120,7 @@ void remove_files(Project& project, const NamedFiles& named) {
     const std::int64_t arrival = time_of_arrival(folder / name);
     entry["arrival"] = std::min(arrival, json_get_or(entry, "arrival", arrival, kRemovedFiles));
     if (can_open(folder / name)) entry["size"] = fs::file_size(folder / name);
+    if (!entry.contains("size")) entry["original"] = fs::read_symlink(folder / name);
     entry[kind].push_back(name);
   };
   for (const std::string& name : named.files) record(project.root(), "files", name);

@@ -27,7 +27,8 @@ Json copies_on_grids(const std::filesystem::path& work);
 
 inline constexpr const char* kRemovedFiles = "removed.json";
 // By their marks, the first `arrival` and the `size` of removed files, and their names among
-// `files` and `uploads`. Models and results may still have them.
+// `files` and `uploads`. Models and results may still have them. A link that could not be read has
+// its `original` instead of a size.
 Json record_of_removed(const Project& project);
 
 class WithdrawnFiles {

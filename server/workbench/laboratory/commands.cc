@@ -201,7 +201,8 @@ std::string text_of_withdrawal(const std::string& id, const Json& project,
   list("removed", "removed before: ");
   list("similar", "similar, but not withdrawn: ");
   if (const std::string problem = project.value("problem", ""); !problem.empty())
-    gaps.push_back("the project " + id + " could not be searched in full: " + problem);
+    gaps.push_back("the project " + id +
+                   " could not be searched in full, so repeat this command later: " + problem);
   const Json deleted = project.value("deleted", Json::object());
   const auto count = [&](const char* key) { return deleted.value(key, std::uint64_t{0}); };
   if (count("files") + count("models") + count("results") > 0) {
@@ -214,8 +215,9 @@ std::string text_of_withdrawal(const std::string& id, const Json& project,
     text +=
         "  kept: " + count_of(count("imported"), "imported model") + ", whose images are unknown\n";
   if (count("unread") > 0) {
-    gaps.push_back("the project " + id + " could not read " + count_of(count("unread"), "file") +
-                   " whose offered folder is away, so copies under other names may remain");
+    gaps.push_back(
+        "the project " + id + " could not read " + count_of(count("unread"), "file") +
+        " whose offered folder is away, so copies under other names may remain until it is back");
   }
   for (const Json& grid : deleted.value("left_on", Json::array()))
     gaps.push_back("the grid at " + grid.get<std::string>() + " may keep images and weights");

@@ -43,6 +43,13 @@ std::set<std::string> carried_out_by(const fs::path& project) {
 
 }  // namespace
 
+http::HttpError silence_of(const fs::path& folder) {
+  return http::try_later("the server's folder " + in_quotes(printable(folder.filename().string())) +
+                             " does not answer. Labels are kept, and all works again when it is "
+                             "back; tell the operator",
+                         5);
+}
+
 HostedProject::HostedProject(fs::path folder, const Premises& premises)
     : folder_(std::move(folder)), premises_(premises) {
   const fs::path task = work() / "task.json";
@@ -109,7 +116,32 @@ bool HostedProject::is_offered(const fs::path& folder) const {
                              });
 }
 
+std::shared_ptr<void> HostedProject::take_thread(std::atomic<int>& free) {
+  const bool has_too_many = threads_++ >= free--;
+  std::shared_ptr<void> place(nullptr, [this, &free](void*) { --threads_, ++free; });
+  if (has_too_many) throw http::try_later("this project has too many open requests; try again");
+  return place;
+}
+
+std::optional<fs::path> HostedProject::hanging_folder() {
+  if (Clock::now() < next_probe_.load() || !problem_of_record(folder_).empty()) return std::nullopt;
+  for (const fs::path& folder : record().folders) {
+    if (answering({folder}).empty()) return folder;
+  }
+  next_probe_ = Clock::now() + std::chrono::seconds(2);
+  return std::nullopt;
+}
+
+void HostedProject::require_answering_folders() {
+  const std::optional<fs::path> folder = hanging_folder();
+  if (!folder) return;
+  const std::unique_lock lock(process_mutex_, std::try_to_lock);
+  if (lock && process_ && !(*process_)->status()) (*process_)->kill_group();
+  throw silence_of(*folder);
+}
+
 void HostedProject::start() {
+  if (stop_requested()) throw http::try_later("the server is ending");
   const LaboratoryOptions& options = premises_.options;
   const ProjectRecord stored = record();
   token_ = random_hex(16);
@@ -125,7 +157,8 @@ void HostedProject::start() {
                                .task_minutes = options.task_minutes,
                                .task_memory = options.task_memory},
                      .readable = {},
-                     .programs = options.programs};
+                     .programs = options.programs,
+                     .writes_proc = options.asks_for_gpus};
   if (uses_grid()) start.readable.push_back(start.terms.invitation = options.invitation());
   if (const fs::path encoder = options.encoder; encoder.is_absolute())
     start.readable.push_back(encoder);
@@ -140,6 +173,7 @@ void HostedProject::start() {
   const LastingChild& child = process_.emplace(
       [&] { return std::make_unique<ChildProcess>(command, folder_, folder_ / "workbench.log"); });
   while ((port_ = port_of_project(child->output())) == 0) {
+    if (hanging_folder()) child->kill_group();
     if (child->status() || wait_for_stop(std::chrono::milliseconds(10))) {
       if (!stop_requested())
         tell_status("the project " + id() + " does not start: " + one_line(child->output(), 400));
@@ -155,9 +189,10 @@ void HostedProject::end_process() {
 }
 
 http::Response HostedProject::pass_on(const http::Request& request, const std::string& person) {
+  require_answering_folders();
   std::unique_lock lock(process_mutex_);
   if (is_removed_) throw http::HttpError(404, "this project was deleted");
-  if (!process_ || (*process_)->status()) start();
+  if (!process_ || port_ == 0 || (*process_)->status()) start();
   last_request_ = Clock::now();
   const int port = port_;
   const http::HeaderLines headers{{"Authorization", "Bearer " + token_}, {kPersonHeader, person}};
@@ -172,6 +207,7 @@ http::Response HostedProject::pass_on(const http::Request& request, const std::s
 }
 
 void HostedProject::refresh() {
+  require_answering_folders();  // before it waits for a lock
   look_at_folders();
   catch_up();
 }
@@ -205,9 +241,9 @@ void HostedProject::look_at_folders() {
   const std::lock_guard lock(tidying_mutex_);
   if (Clock::now() < next_look_.load()) return;
   Json away = ask("/inner/away");
-  if (std::ranges::any_of(away.get<std::vector<fs::path>>(), [&](const fs::path& folder) {
-        return is_offered(folder) && !is_away(folder);
-      })) {
+  if (std::ranges::any_of(
+          answering(away.get<std::vector<fs::path>>()),
+          [&](const fs::path& folder) { return is_offered(folder) && !is_away(folder); })) {
     end_process();
     away = ask("/inner/away");
     looked_at_ = 0;
@@ -223,6 +259,11 @@ void HostedProject::note_use() {
     FileWriter(folder_ / kLastUse).flush();
   } catch (const Error&) {  // on a full disk, members must still be able to delete
   }
+}
+
+bool HostedProject::is_busy() const {
+  return tasks_asked_ != tasks_ended_ ||
+         Clock::now() < last_request_.load() + std::chrono::minutes(10);
 }
 
 Json HostedProject::task() {
@@ -243,23 +284,55 @@ bool HostedProject::give_turn(const Json& task) {
 void HostedProject::catch_up() {
   if (!is_behind()) return;
   const std::lock_guard lock(tidying_mutex_);
-  if (!is_behind() || is_removed_) return;
-  std::vector<Json> due = premises_.log.withdrawals();
-  const std::size_t all = due.size();
-  const std::set<std::string> done = carried_out_by(folder_);
-  std::erase_if(due, [&](const Json& one) {
-    return one.value("project", id()) != id() || done.contains(one["id"].get<std::string>());
-  });
-  if (!due.empty()) carry_out(due);
-  looked_at_ = all;
+  while (is_behind() && !is_removed_) {
+    std::vector<Json> due = premises_.log.withdrawals();
+    const std::size_t all = due.size();
+    const std::set<std::string> done = carried_out_by(folder_);
+    std::erase_if(due, [&](const Json& one) {
+      return one.value("project", id()) != id() || done.contains(one["id"].get<std::string>());
+    });
+    if (!due.empty()) carry_out(due);
+    looked_at_ = all;
+  }
+}
+
+void HostedProject::look_after() {
+  try {
+    if (waits_ && Clock::now() > next_repeat_.load()) looked_at_ = 0;  // for shares within folders
+    waits_ ? refresh() : catch_up();
+    has_trouble_ = false;
+  } catch (const std::exception& error) {
+    has_trouble_ = !stop_requested();
+    if (has_trouble_)
+      tell_warning("the project " + id() + " cannot carry out a withdrawal: " + error.what());
+  }
+  next_care_ = Clock::now() + std::chrono::seconds(has_trouble_ ? 30 : waits_ ? 2 : 0);
+}
+
+// A file is deleted only once the log has its mark, by which all projects find its copies.
+Json HostedProject::withdraw(const Json& withdrawal) {
+  Json traces = json_get<Json>(withdrawal, "traces", kLogFile);
+  for (;;) {
+    Json outcome = ask("/inner/withdrawal", traces);
+    if (!outcome.contains("traces")) return outcome;
+    Json entry = Json::object();
+    if (withdrawal.contains("project")) entry["project"] = id();
+    entry["traces"] = traces = outcome["traces"];
+    if (std::ranges::none_of(premises_.log.withdrawals(), [&](const Json& one) {
+          return one["traces"] == traces && one.value("project", "") == entry.value("project", "");
+        }))
+      premises_.log.add(kByServer, "withdraw", entry);
+  }
 }
 
 // One with files that cannot be read stays due, and is repeated when their folder is back.
 void HostedProject::carry_out(const std::vector<Json>& withdrawals) {
   std::set<std::string> done = carried_out_by(folder_);
+  next_repeat_ = Clock::now() + std::chrono::hours(1);
+  bool waits = false;
   for (const Json& withdrawal : withdrawals) {
     const std::string key = withdrawal["id"];
-    Json outcome = ask("/inner/withdrawal", json_get<Json>(withdrawal, "traces", kLogFile));
+    Json outcome = withdraw(withdrawal);
     const Json copies = outcome.value("copies", Json());  // null: it had no such file
     outcome.erase("copies");
     outcome["left_on"] =
@@ -272,8 +345,11 @@ void HostedProject::carry_out(const std::vector<Json>& withdrawals) {
                   withdrawal["time"].get<std::string>());
     }
     if (outcome["unread"] == 0) done.insert(key);
+    waits = waits || outcome["unread"] != 0;
     outcomes_[key] = std::move(outcome);
   }
+  if (!waits_.exchange(waits) && waits)
+    tell_warning("the project " + id() + " cannot read some files, so a withdrawal stays open");
   write_json(folder_ / kCarriedOut, {{"folder", folder_}, {"withdrawals", done}});
 }
 
@@ -308,11 +384,13 @@ void HostedProject::clear_known_copies() {
 }
 
 void HostedProject::tidy_grid(bool has_jobs) {
-  const std::lock_guard lock(tidying_mutex_);
   const auto is_there = [&](const Json& copy) {
     return copy.at("address") == premises_.grid.address();
   };
-  if (is_removed_ || (!has_jobs && std::ranges::none_of(copies_on_grids(work()), is_there))) return;
+  if (!has_jobs && std::ranges::none_of(copies_on_grids(work()), is_there)) return;
+  require_answering_folders();
+  const std::lock_guard lock(tidying_mutex_);
+  if (is_removed_) return;
   if (tasks_asked_ != tasks_ended_ && uses_grid()) {
     const Json last = ask("/inner/task");
     // One that waits has a job only if it was interrupted.
@@ -325,7 +403,9 @@ void HostedProject::tidy_grid(bool has_jobs) {
 
 void HostedProject::end_if_idle() {
   const std::unique_lock lock(process_mutex_, std::try_to_lock);
-  if (lock && Clock::now() > last_request_.load() + std::chrono::minutes(30)) process_.reset();
+  if (!lock || !process_ || Clock::now() < last_request_.load() + std::chrono::minutes(30)) return;
+  if (std::exchange(port_, 0) != 0) (*process_)->ask_to_end();
+  if ((*process_)->status()) process_.reset();  // it may hang, so nobody waits for that
 }
 
 void HostedProject::leave_grid() {

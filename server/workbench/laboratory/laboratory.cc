@@ -58,6 +58,18 @@ std::string name_of_project(const Json& asked) {
   throw HttpError(400, "give the project a name of 1 to 100 letters, on one line");
 }
 
+Json offered_folders(const std::vector<fs::path>& offers) {
+  Json names = Json::array();
+  for (const fs::path& offer : offers) {
+    for (const std::string& name : folders_below(offer)) {
+      std::error_code gone;
+      if (is_within(fs::canonical(offer / name, gone), offer))
+        names.push_back(offer.filename().string() + (name == "." ? "" : "/" + name));
+    }
+  }
+  return names;
+}
+
 }  // namespace
 
 Laboratory::Laboratory(const LaboratoryOptions& options, ActionLog& log)
@@ -106,6 +118,12 @@ Response Laboratory::handle(Request& request) {
   return response;
 }
 
+void Laboratory::end_projects() {
+  std::vector<std::jthread> ending;
+  for (const Projects::Shared& project : projects_.all())
+    ending.emplace_back(&HostedProject::end_process, project);
+}
+
 std::string Laboratory::person_of(const Request& request) {
   return name_of_member(authorizer_.shown(request));
 }
@@ -148,10 +166,13 @@ Response Laboratory::answer_in_project(Request& request) {
       std::ranges::any_of(split_text(path, '/'), leads_away))
     throw HttpError(404, "nothing is served at " + printable(path));
 
+  const auto place = visit.project->take_thread(free_threads_);
   if (path == "/v1/sharing" && request.method == "POST") change_sharing(visit);
   if (path == "/v1/sharing") return Response::json(sharing(visit));
   if (path == "/v1/queue") return Response::json(queue_.describe(person));
-  if (path == "/v1/offers") return Response::json(reads ? offered_folders() : add_offered(visit));
+  if (path == "/v1/offers" && reads)
+    return Response::json(offered_folders(answering(options_.offers, kGlance)));
+  if (path == "/v1/offers") return Response::json(add_offered(visit));
   if (path == "/v1/withdrawal" && request.method == "POST") return Response::json(withdraw(visit));
   charge_room(visit);
   return pass_to_project(visit);
@@ -263,24 +284,14 @@ void Laboratory::change_sharing(const Visit& visit) {
   }
 }
 
-Json Laboratory::offered_folders() const {
-  Json names = Json::array();
-  for (const fs::path& offer : options_.offers) {
-    for (const std::string& name : folders_below(offer)) {
-      std::error_code gone;
-      if (is_within(fs::canonical(offer / name, gone), offer))
-        names.push_back(offer.filename().string() + (name == "." ? "" : "/" + name));
-    }
-  }
-  return names;
-}
-
 Json Laboratory::add_offered(const Visit& visit) const {
   const auto name = json_get<std::string>(json_in(visit.request), "folder", "the request");
-  if (const Json offered = offered_folders(); std::ranges::count(offered, Json(name)) == 0)
-    throw HttpError(404, "the operator offers no folder " + in_quotes(printable(name)));
-  const fs::path first = *fs::path(name).begin();
+  const fs::path first = name.substr(0, name.find('/'));
   const auto offer = std::ranges::find(options_.offers, first, &fs::path::filename);
+  if (offer != options_.offers.end() && answering({*offer}).empty()) throw silence_of(*offer);
+  if (offer == options_.offers.end() ||
+      std::ranges::count(offered_folders({*offer}), Json(name)) == 0)
+    throw HttpError(404, "the operator offers no folder " + in_quotes(printable(name)));
   const fs::path folder = fs::canonical(offer->parent_path() / name);
   visit.project->change([&](ProjectRecord& record) { record.folders.insert(folder); });
   premises_.log.note(visit.person, "add folder", {{"project", visit.project->id()}});

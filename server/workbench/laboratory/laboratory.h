@@ -4,6 +4,7 @@
 // passes all else on to the process of a project. It decodes no image. Thread-safe.
 #pragma once
 
+#include <atomic>
 #include <string>
 
 #include "libfrag/http/server/page.h"
@@ -17,6 +18,8 @@ namespace frag::workbench {
 
 class Laboratory {
  public:
+  static constexpr int kThreads = 256;  // that call handle()
+
   // The state folder is prepared. `options` and `log` must outlive it.
   Laboratory(const LaboratoryOptions& options, ActionLog& log);
 
@@ -25,6 +28,8 @@ class Laboratory {
   // The bearer of this token may do what operator_routes.h lists.
   const std::string& operator_token() const { return operator_token_; }
   Vitals& vitals() { return vitals_; }
+  // Once a stop was requested. It also ends the requests that wait for a project.
+  void end_projects();
 
  private:
   // What a member asks of a project; `request.path` is the part below the project's address.
@@ -47,13 +52,13 @@ class Laboratory {
   Json withdraw(const Visit& visit);
   void charge_room(const Visit& visit);
   http::Response pass_to_project(const Visit& visit);
-  Json offered_folders() const;
   Json add_offered(const Visit& visit) const;
 
   const LaboratoryOptions& options_;
   const Premises premises_;
   const std::string operator_token_;
   const http::Page own_page_, page_of_projects_;
+  std::atomic<int> free_threads_ = kThreads;
   Authorizer authorizer_;
   Encoders encoders_{options_};
   Projects projects_{premises_};

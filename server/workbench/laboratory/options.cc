@@ -11,6 +11,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/user_cache.h"
+#include "server/workbench/laboratory/shares.h"
 #include "server/workbench/project.h"
 
 namespace frag::workbench {
@@ -26,8 +27,15 @@ fs::path existing_path(const std::string& path, const char* option) {
 
 // A network share may be missing after a reboot, but a folder that is new to it is a mistake.
 fs::path offered_folder(const fs::path& state, const std::string& path) {
-  const fs::path file = state / kLaboratoryFile, folder = full_folder(path);
+  const fs::path file = state / kLaboratoryFile,
+                 named = (fs::absolute(path).lexically_normal() / "").parent_path();
   const Json before = fs::exists(file) ? read_json(file).value("offers", Json()) : Json();
+  if (answering({named}).empty()) {
+    if (std::ranges::count(before, Json(named)) > 0) return named;
+    throw Error(Errc::unavailable,
+                "--offer " + path + " does not answer; mend its share, or start without it");
+  }
+  const fs::path folder = full_folder(path);
   std::error_code away;
   if (!fs::exists(folder, away) && std::ranges::count(before, Json(folder)) > 0) return folder;
   if (!fs::is_directory(existing_path(path, "--offer")))
@@ -79,6 +87,8 @@ LaboratoryOptions::LaboratoryOptions(const Json& json)
       task_memory(json.at("task_memory")) {
   if (task_memory == 0)
     task_memory = static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES) * ::getpagesize() / 2);
+  asks_for_gpus = !device.empty() && device != "cpu";
+  if (device.empty()) device = "auto";
   check_device(device);
   if (fs::exists(encoder)) encoder = fs::canonical(encoder);
   // These stay as they are named, because renewing a certificate often replaces a link.

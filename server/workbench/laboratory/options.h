@@ -21,6 +21,7 @@ struct LaboratoryOptions {
   std::string address, device, encoder;
   int port = 0, tls_port = 0;
   bool is_behind_proxy = false;
+  bool asks_for_gpus = false;  // --device was given, and is not cpu
   std::filesystem::path certificate, key, grid;
   std::vector<std::filesystem::path> offers, programs;
   std::filesystem::path records;  // with the log; empty: usual_records()

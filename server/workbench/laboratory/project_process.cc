@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <fstream>
 #include <span>
@@ -20,6 +21,10 @@ namespace frag::workbench {
 namespace {
 
 namespace fs = std::filesystem;
+
+constexpr std::array kVariablesOfPlaces{"SSL_CERT_FILE",   "SSL_CERT_DIR",
+                                        "CURL_CA_BUNDLE",  "REQUESTS_CA_BUNDLE",
+                                        "FRAG_BIOFORMATS", "FRAG_TRAINER_PATH"};
 
 // A wheel's programs find their libraries in other packages of the same environment.
 void add_installation(const fs::path& folder, std::vector<fs::path>& places) {
@@ -63,6 +68,7 @@ Json to_json(const ProjectStart& start) {
           {"invitation", start.terms.invitation},
           {"readable", start.readable},
           {"programs", start.programs},
+          {"writes_proc", start.writes_proc},
           {"label", start.label},
           {"folders", start.terms.folders},
           {"secret", start.terms.secret},
@@ -84,7 +90,15 @@ ProjectStart project_start_from_json(const Json& json) {
                     .task_minutes = json.at("task_minutes"),
                     .task_memory = json.at("task_memory")},
           .readable = json.at("readable").get<std::vector<fs::path>>(),
-          .programs = json.at("programs").get<std::vector<fs::path>>()};
+          .programs = json.at("programs").get<std::vector<fs::path>>(),
+          .writes_proc = json.value("writes_proc", false)};
+}
+
+void anchor_variables() {
+  for (const char* name : kVariablesOfPlaces) {
+    if (const std::string path = environment(name); !path.empty() && fs::exists(path))
+      ::setenv(name, fs::absolute(path).c_str(), 1);
+  }
 }
 
 std::vector<fs::path> places_of_programs() {
@@ -104,10 +118,11 @@ std::vector<fs::path> places_of_programs() {
   }
   std::error_code closed;
   for (const std::string& folder : split_text(environment("PATH"), ':')) {
-    for (const char* program : {"flock", "setpriv", "java", "bfconvert"}) {
-      if (const fs::path file = fs::path(folder) / program;
-          file.is_absolute() && fs::exists(file, closed))
-        add_installation(fs::canonical(file).parent_path(), places);
+    for (const char* program : {"env", "flock", "setpriv", "timeout", "java", "bfconvert"}) {
+      const fs::path file = fs::canonical(fs::path(folder) / program, closed);
+      if (closed || !folder.starts_with('/')) continue;
+      add_installation(file.parent_path(), places);
+      if (file.filename() == "java") places.push_back(file.parent_path().parent_path() / "conf");
     }
   }
   return places;
@@ -127,24 +142,27 @@ void enter_project(const ProjectStart& start) {
     ::setenv(name, folder.c_str(), 1);
   ::setenv("HF_HUB_OFFLINE", "1", 1);
   ::setenv("FRAG_JOB_LABEL", start.label.c_str(), 1);
+  // Java ignores TMPDIR, and Bio-Formats unpacks its decoders there.
+  const char* own = std::getenv("JAVA_TOOL_OPTIONS");
+  ::setenv("JAVA_TOOL_OPTIONS", (std::string(own ? own : "") + " -Djava.io.tmpdir=.").c_str(), 1);
   // If the machine runs out of memory, the kernel shall end a project and not the server.
   std::ofstream("/proc/self/oom_score_adj") << 500;
 
-  AllowedPlaces places{.writable = {start.files, "/dev/null", "/dev/dri", "/dev/kfd"},
+  AllowedPlaces places{.writable = {start.files, "/dev/null", "/dev/dri", "/dev/kfd", "/dev/dxg"},
                        .readable = start.readable,
                        .programs = start.programs};
   add_entries("/dev", "nvidia", places.writable);
+  if (start.writes_proc) places.writable.emplace_back("/proc");  // its children have other numbers
   places.readable.insert(places.readable.end(),
                          {start.encoders, "/dev/urandom", "/dev/random", "/dev/zero", "/proc",
-                          "/sys", "/var/cache/fontconfig"});
+                          "/sys", "/var/cache/fontconfig", "/var/lib/ca-certificates"});
   for (const char* name :
        {"ld.so.cache", "hosts", "host.conf", "resolv.conf", "nsswitch.conf", "gai.conf",
-        "localtime", "fonts", "ssl/certs", "ssl/openssl.cnf", "pki/ca-trust", "pki/tls/certs"})
+        "localtime", "fonts", "ssl/certs", "ssl/cert.pem", "ssl/ca-bundle.pem", "ssl/openssl.cnf",
+        "pki/ca-trust", "pki/tls/certs", "pki/tls/openssl.cnf", "crypto-policies"})
     places.readable.push_back(fs::path("/etc") / name);
   add_entries("/etc", "java", places.readable);
-  for (const char* name :
-       {"SSL_CERT_FILE", "SSL_CERT_DIR", "CURL_CA_BUNDLE", "REQUESTS_CA_BUNDLE", "FRAG_BIOFORMATS"})
-    places.readable.emplace_back(environment(name));
+  for (const char* name : kVariablesOfPlaces) places.readable.emplace_back(environment(name));
   if (!confine(places)) throw Error(Errc::refused, "this kernel cannot confine a project");
 }
 

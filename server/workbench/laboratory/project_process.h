@@ -23,10 +23,15 @@ struct ProjectStart {
   std::string label;  // begins the names of its jobs on the grid
   Terms terms;
   std::vector<std::filesystem::path> readable, programs;
+  bool writes_proc = false;  // CUDA does not start unless it can name its threads there
 };
 
 Json to_json(const ProjectStart& start);
 ProjectStart project_start_from_json(const Json& json);
+
+// Projects run in other folders, so this makes the paths in our variables absolute. Call it before
+// any thread starts.
+void anchor_variables();
 
 // Where the system, libfrag and its libraries are installed. A project can read and run these.
 std::vector<std::filesystem::path> places_of_programs();

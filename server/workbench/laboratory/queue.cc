@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <ranges>
 
 #include "libfrag/base/day.h"
 #include "libfrag/base/events.h"
@@ -45,20 +46,31 @@ Queue::Queue(const Premises& premises, Projects& projects, Encoders& encoders)
       advancing_(repeating([this] { advance(); })),
       tidying_(repeating([this] { tidy(); })) {}
 
+Json Queue::wait_for(const Projects::Shared& project, const char* what,
+                     const std::function<Json()>& work) {
+  if (std::optional<Json> answer = errands_.run(project->id() + what, work)) return *answer;
+  throw http::try_later("the project " + project->id() + " does not answer");
+}
+
 // It also notes the end of those that were open before.
 std::vector<Queue::Entry> Queue::open_tasks() {
   std::vector<Entry> open;
   std::map<Projects::Shared, Json> last;
   for (const Projects::Shared& project : projects_.all()) {
     try {
-      const Json& task = last[project] = project->task();
+      Json& task = last[project];
+      if (project->is_busy()) {
+        project->require_answering_folders();
+        task = wait_for(project, "task", [project] { return project->task(); });
+      }
       if (task.is_object() && task["state"] == "running") open.push_back({project, task});
       project->end_if_idle();
-    } catch (const std::exception&) {  // its process has ended, so it runs no task now
+    } catch (const std::exception&) {  // it hangs or has ended, so it runs no task now
       last[project] = "unknown";
-      std::this_thread::sleep_for(std::chrono::seconds(1));
     }
   }
+  if (std::ranges::count(last | std::views::values, Json("unknown")) > 0)
+    std::this_thread::sleep_for(std::chrono::seconds(1));
   for (const Entry& before : entries_) {
     const Json& task = last[before.project];
     const bool is_same = task.is_object() && task.value("asked", Json()) == before.task["asked"];
@@ -95,7 +107,8 @@ void Queue::stop_unwanted(const std::vector<Entry>& open) {
     }
     if (reason.empty() || !one.is_reached || one.task.value("stopping", false)) continue;
     try {
-      stop(*one.project, kByServer, reason);
+      wait_for(one.project, "stop",
+               [=, this] { return stop(*one.project, kByServer, reason), Json(); });
     } catch (const http::HttpError&) {  // it has ended, or is asked again in a moment
     }
   }
@@ -119,7 +132,7 @@ void Queue::give_turns(std::vector<Entry>& open) {
       if (std::ranges::all_of(one.task.at("encoders"), [&](const Json& purpose) {
             return encoders_.is_settled(purpose, true);
           }))
-        one.project->give_turn(one.task);
+        wait_for(one.project, "turn", [one] { return one.project->give_turn(one.task); });
     } catch (const http::HttpError&) {  // it is asked again in a moment
     }
   }
@@ -149,18 +162,10 @@ void Queue::tidy() {
     trainings_tidied_ = ended;
     next_look_at_grid_ = now + std::chrono::seconds(has_grid_trouble_ ? 10 : 60);
   }
-  if (now < next_try_) return;
   for (const Projects::Shared& project : projects_.all()) {
-    try {
-      project->catch_up();
-    } catch (const std::exception& error) {
-      if (stop_requested()) return;
-      tell_warning("the project " + project->id() +
-                   " cannot carry out a withdrawal: " + error.what());
-      next_try_ = now + std::chrono::seconds(30);
-    }
+    if (project->needs_care())
+      errands_.run(project->id(), [project] { return project->look_after(), Json(); });
   }
-  has_withdrawal_trouble_ = now < next_try_;
 }
 
 // A project that does not train has nothing on the grid, however its training has ended.

@@ -29,8 +29,6 @@ class Queue {
   Json describe(const std::string& person) const;
   // HttpError 404 if the project has no task.
   void stop(HostedProject& project, const std::string& by, const std::string& reason);
-  // Whether a project has failed to carry out a withdrawal.
-  bool has_withdrawal_trouble() const { return has_withdrawal_trouble_; }
   // Whether the grid has failed to delete what no project needs.
   bool has_grid_trouble() const { return has_grid_trouble_; }
 
@@ -38,12 +36,15 @@ class Queue {
   struct Entry {
     Projects::Shared project;
     Json task;
-    bool is_reached = true;  // else its process has ended, and does not start again
+    bool is_reached = true;  // else it hangs, or its process does not start again
     bool trains() const { return task.at("kind") == "train"; }
     bool waits() const { return task.at("waiting") == true; }
     std::string by() const { return task.at("by"); }
   };
 
+  // As Errands::run(), but HttpError 503 if the project hangs.
+  Json wait_for(const Projects::Shared& project, const char* what,
+                const std::function<Json()>& work);
   std::vector<Entry> open_tasks();
   void stop_unwanted(const std::vector<Entry>& open);
   void give_turns(std::vector<Entry>& open);
@@ -60,8 +61,9 @@ class Queue {
   std::map<std::pair<std::string, bool>, std::int64_t> last_served_;
   // While they differ, no training begins, since it could share a copy with one that has ended.
   std::atomic<std::uint64_t> trainings_ended_ = 1, trainings_tidied_ = 0;
-  std::atomic<bool> has_grid_trouble_ = false, has_withdrawal_trouble_ = false;
-  std::chrono::steady_clock::time_point next_try_{}, next_look_at_grid_{};  // of tidy()
+  std::atomic<bool> has_grid_trouble_ = false;
+  std::chrono::steady_clock::time_point next_look_at_grid_{};  // of tidy()
+  Errands errands_;
   std::jthread advancing_, tidying_;  // last, so that they end first
 };
 

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/workbench/laboratory/serving.h"
 
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <iostream>
 #include <map>
 #include <optional>
+#include <thread>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
@@ -55,6 +58,30 @@ void require_safe_place(const LaboratoryOptions& options) {
     throw Error(Errc::usage, state.string() + " has other files; give --state a new folder");
   if (::geteuid() == 0)
     tell_warning("people's files are decoded as root; better run this as a user of its own");
+}
+
+// Where projects can do less than the commands, or more than their confinement promises.
+void tell_of_confinement(const LaboratoryOptions& options) {
+  const bool has_nvidia = fs::exists("/dev/nvidiactl");
+  if (options.asks_for_gpus) {
+    tell_note(
+        "for CUDA, --device lets projects write below /proc. A flaw in a decoder could then change "
+        "settings of this user's other processes" +
+        std::string(::geteuid() == 0 ? ", and take over this machine" : ""));
+    if (has_nvidia && !fs::exists("/dev/nvidia-uvm"))
+      tell_warning(
+          "CUDA needs /dev/nvidia-uvm, which projects cannot make; run nvidia-modprobe -u -c 0 "
+          "before the server starts");
+  } else if (has_nvidia && options.device != "cpu") {
+    tell_warning(
+        "projects cannot use this machine's NVIDIA GPU, because CUDA must write below /proc; allow "
+        "that with --device auto, or give --device cpu");
+  }
+  if (struct statvfs disk{};
+      ::statvfs(options.state.c_str(), &disk) == 0 && (disk.f_flag & ST_NOEXEC) != 0)
+    tell_warning(
+        "--state is mounted with noexec, so Bio-Formats cannot load its decoders for compressed "
+        "files such as CZI; choose another disk");
 }
 
 void prepare_state(const LaboratoryOptions& options, const PublicAddress& address) {
@@ -123,6 +150,7 @@ void serve_laboratory(LaboratoryOptions options) {
   if (options.is_behind_proxy && options.address == address.host) address.port = 443;
   if (options.tls_port != 0) address.tls_port = options.tls_port;
   if (!options.is_behind_proxy) find_nginx();
+  anchor_variables();
   std::ranges::copy(places_of_programs(), std::back_inserter(options.programs));
   require_safe_place(options);
   const fs::path& state = options.state;
@@ -130,6 +158,7 @@ void serve_laboratory(LaboratoryOptions options) {
   const auto lock = FileLock::try_lock(state, {.target = LockTarget::folder});
   if (!lock) throw Error(Errc::refused, "a laboratory already runs on " + state.string());
   prepare_state(options, address);
+  tell_of_confinement(options);
 
   prepare_records(options);
   const auto of_records = FileLock::try_lock(options.records / "server.lock");
@@ -152,7 +181,7 @@ void serve_laboratory(LaboratoryOptions options) {
   Laboratory laboratory(options, log);
   http::ServerOptions listen;
   listen.port = options.port;
-  listen.threads = 128;
+  listen.threads = Laboratory::kThreads;
   const http::Server server(listen,
                             [&](http::Request& request) { return laboratory.handle(request); });
   write_json(state / kOperatorFile,
@@ -177,6 +206,13 @@ void serve_laboratory(LaboratoryOptions options) {
     }
     if (second % kSecondsBetweenLooks == 0) reminders.tell_of(laboratory.vitals());
   }
+  // All state is in files, so the server need not wait for a project that even a kill does not end.
+  std::thread([] {
+    std::this_thread::sleep_for(3 * kPatience);
+    tell_warning("a project still waits for a share that hangs, and ends when that answers");
+    std::_Exit(0);
+  }).detach();
+  laboratory.end_projects();
 }
 
 }  // namespace frag::workbench

@@ -31,15 +31,17 @@ Json Vitals::warnings() const {
     const std::string problem = certificate_ ? certificate_->problem(std::time(nullptr)) : "";
     if (!problem.empty()) warnings["certificate"] = problem;
   }
-  if (const auto away = std::ranges::count_if(premises_.options.offers, is_away); away > 0) {
-    warnings["folders"] = "offered folders are away or empty (" + std::to_string(away) +
+  const std::vector<std::filesystem::path>& offers = premises_.options.offers;
+  const auto here = std::ranges::count_if(answering(offers, kGlance), std::not_fn(is_away));
+  if (const auto away = std::ssize(offers) - here; away > 0) {
+    warnings["folders"] = "offered folders are away, empty or silent (" + std::to_string(away) +
                           "); projects with their images wait for them";
   }
   if (queue_.has_grid_trouble())
     warnings["grid"] = "the grid does not answer, so it may keep images and weights";
   if (encoders_.lacks_one())
     warnings["encoder"] = "an encoder cannot be downloaded; the server's output says why";
-  if (queue_.has_withdrawal_trouble())
+  if (std::ranges::any_of(projects_.all(), &HostedProject::has_withdrawal_trouble))
     warnings["withdrawal"] =
         "a project cannot carry out a withdrawal; the server's output says why";
   return warnings;
