@@ -223,6 +223,8 @@ if(FRAG_TRAINER)
     SCRIPT frag/laboratory_operator_test.py ARGS people)
   frag_script_test("frag laboratory outlasts shares, certificates and restores"
     SCRIPT frag/laboratory_operator_test.py ARGS service)
+  frag_script_test("frag laboratory goes on while a share hangs"
+    SCRIPT frag/laboratory_operator_test.py ARGS hanging)
   frag_script_test("frag laboratory keeps its promises through drawn series of events"
     SCRIPT frag/laboratory_series_test.py)
   frag_script_test("frag laboratory leads from a link to a table and a report"

@@ -3,8 +3,10 @@
 
 laboratory_operator_test.py people    leavers, the queue, limits, quotas and withdrawals
 laboratory_operator_test.py service   shares, health, certificates, encoders and backups
+laboratory_operator_test.py hanging   a share that does not answer
 """
 
+import datetime
 import json
 import os
 import shutil
@@ -18,12 +20,14 @@ from pathlib import Path
 from unittest import mock
 
 import samples
+from hanging_share import Share, enter_own_mounts
 from model_hub import Hub
 from served_laboratory import Laboratory, openssl
 from services import until
 
 from programs import BIN, program
 
+PATIENTS = b"Q-1", b"Q-2", b"Q-3", b"Q-4"
 ENDLESS = {"from_scratch": True, "minutes": 1000}
 
 
@@ -80,16 +84,38 @@ def check_namesakes(lab, project):
     def opens(person):
         return person.within(project).request("GET", "/v1/files")[0] == 200
 
+    def label(person, image):
+        person.ask("/v1/corrections", {"image": image, "class": "cells"})
+        person.ask("/v1/strokes", {"image": image, "class": "dot", "radius": 3, "points": [[9, 9]]})
+
     for options in (), ("--renew",):
         assert '"Quick"' in lab.command("invite", "anna", *options, status=7)
-    assert opens(lab.invite("anna", "--returning"))
+    first = lab.invite("anna", "--returning")
+    assert opens(first)
+    first = first.new_project("Labelled")
+    first.add("images")
+    first.ask("/v1/classes", {"of": "pixels", "to": "dot"})
+    label(first, "cells/cells-000.png")
+    left = first.within(None).new_project("Left")
+    left.add("images")
+    left.ask("/v1/corrections", {"image": "cells/cells-000.png", "class": "cells"})
+    left.ask("/v1/sharing", {"add": "ben", "remove": "anna"})
     lab.command("revoke", "anna")
+    assert '"Left"' in lab.command("invite", "anna", status=7)
     lab.command("backup", "before")
     newcomer = lab.invite("anna", "--newcomer")
     assert "--newcomer" in program("frag", "laboratory", "check", "--state", "before")
     assert not opens(newcomer) and newcomer.ask("/v1/laboratory")["projects"] == []
     lab.command("hand-over", "Quick", "anna")
     assert opens(newcomer)
+    lab.command("hand-over", "Labelled", "anna")
+    own = newcomer.within(first.project)
+    earlier = own.ask("/v1/images")["authors"]["cells/cells-000.png"]
+    assert earlier.startswith("anna(before-")
+    assert earlier in (left.folder() / "work/corrections.csv").read_text()
+    label(own, "cells/cells-001.png")
+    authors = {"cells/cells-000.png": earlier, "cells/cells-001.png": "anna"}
+    assert own.ask("/v1/images")["authors"] == authors == own.ask("/v1/labels")["paint"]["authors"]
     return newcomer.within(project)
 
 
@@ -108,13 +134,14 @@ def check_withdrawal(lab, trained, ben, files):
     for patient in "P-1", "P-10":  # equal files that tell no patient
         named.put(f"{patient}/blank.pgm", b"P5 8 8 255\n" + bytes(64))
         named.put(f"{patient}/notes.txt", b"stained twice")
+    named.put("P-1/store/zarr.json", b"{}")  # a walk for images skips this folder
     trained.put("cells/copy.png", extra[0])
     trained.train()
 
     said = lab.command("withdraw", "P-1", "--dry-run")
     for line in "  P-1/a.png", "removed before: P-1_b.png", "withdrawn: P-10/a.png", "  y.png":
         assert line in said, said
-    assert len(named.ask("/v1/files")["files"]) == 6
+    assert len(named.ask("/v1/files")["files"]) == 7
     done = json.loads(lab.command("withdraw", "P-1", "--json"))["projects"]
     assert done[trained.project]["deleted"]["models"] >= 1, done
     assert 2 not in [one["number"] for one in trained.ask("/v1/project")["models"]]
@@ -192,6 +219,35 @@ def check_withdrawal_from_share(lab, own):
     deleted.request("DELETE", "/")
 
 
+def check_copies_of_away_originals(lab, anna):
+    """They leave once the share is back, also if nobody opens the project of the originals."""
+    contents = {name: Path("images/cells/cells-000.png").read_bytes() + name for name in PATIENTS}
+    Path("share/later").mkdir()
+    linked, copied = anna.new_project("Linked"), anna.new_project("Copied")
+    for number, (name, content) in enumerate(contents.items()):
+        Path("share/later", f"{name.decode()}.png").write_bytes(content)
+        copied.put(f"{number}.png", content)
+    linked.ask("/v1/offers", {"folder": "share/later"})
+    linked.put("own.png", contents[b"Q-3"])
+    Path("share").rename("away")
+    linked.ask("/v1/removal", {"files": ["later/Q-2.png"]})
+    assert "is away" in lab.command("withdraw", "Q-1", "--dry-run", status=8)
+    for name in "Q-1", "Q-2":
+        assert "until it is back" in lab.command("withdraw", name, status=8)
+    assert linked.ask("/v1/withdrawal", {"files": ["later/Q-3.png"]})["unread"] > 0
+    lab.kill_and_start()
+    until(lambda: lab.server.log.read_text().count("stays open") > 1, "it")
+    Path("away").rename("share")
+    # Q-3 was withdrawn only from one project.
+    until(lambda: copied.ask("/v1/files")["files"] == ["2.png", "3.png"], "the copies' end")
+    assert linked.ask("/v1/files")["files"] == ["later/Q-4.png"]
+    assert copied.put("again.png", contents[b"Q-1"])[0] == 410
+    assert actions(lab).count(("(server)", "withdraw")) == 3
+    assert "Q-" not in (linked.folder() / "work/unread").read_text()
+    for project in linked, copied:
+        project.request("DELETE", "/")
+
+
 def check_share(lab, anna):
     own = anna.new_project("Shared")
     own.ask("/v1/offers", {"folder": "share/study"})
@@ -221,7 +277,8 @@ def check_share(lab, anna):
 
 def check_health(lab, anna):
     own = anna.new_project("Broken")
-    assert health(own) == (200, {"status": "ok", "version": mock.ANY, "warnings": {}})
+    healthy = 200, {"status": "ok", "version": mock.ANY, "warnings": {}}
+    until(lambda: health(own) == healthy, "a share that answers at once")
     record = own.folder().parent / "project.json"
     kept = record.read_bytes()
     record.write_bytes(kept[:20])
@@ -234,20 +291,28 @@ def check_health(lab, anna):
 
 
 def check_certificates(lab, anna):
-    def renew(days, names):
+    def renew(days, names, age=1):
+        now = datetime.datetime.now(datetime.UTC)
+        first, last = (f"{now + datetime.timedelta(one):%Y%m%d%H%M%SZ}" for one in (-age, days))
+        Path("index").write_text("")
+        Path("ca.cnf").write_text(
+            "[own]\ndatabase=index\nrand_serial=yes\nnew_certs_dir=.\ndefault_md=sha256\n"
+            "policy=any\ncopy_extensions=copy\n[any]\ncommonName=supplied\n"
+        )
+        openssl(f"req -new -key key.pem -subj /CN=lab -addext subjectAltName={names} -out asked")
         openssl(
-            f"req -x509 -key key.pem -subj /CN=laboratory -days {days} "
-            f"-addext subjectAltName={names} -out new.pem"
+            "ca -batch -notext -config ca.cnf -name own -selfsign -keyfile key.pem -in asked "
+            f"-startdate {first} -enddate {last} -out new.pem"
         )
         Path("new.pem").replace("certificate.pem")
         lab.server.says("renewed certificate")
 
-    renew(20, "IP:127.0.0.1")
+    renew(10, "IP:127.0.0.1", age=35)
     until(lambda: "ends on" in health(anna)[1]["warnings"].get("certificate", ""), "the warning")
     renew(90, "DNS:other.example.org")
     lab.kill_and_start()
     assert "is not for the name" in lab.server.log.read_text()
-    renew(90, "IP:127.0.0.1")
+    renew(14, "IP:127.0.0.1", age=31)  # its client renews it now
     until(lambda: health(anna)[1]["status"] == "ok", "the end of the warning")
     with lab.restarted_with(without="--certificate certificate.pem --key key.pem"):
         ssl.get_server_certificate(("127.0.0.1", lab.port), ca_certs="lab/tls/certificate.pem")
@@ -279,6 +344,25 @@ def check_encoders(lab, anna):
             assert str(len(hub.files["model.safetensors"])) in said and "refused" in said, said
     assert hub.sent == len(hub.files["model.safetensors"])
     assert not Path("lab/encoders/hub/changed").exists()
+
+
+def check_programs(lab, anna):
+    """As CUDA does, a program of a project names its thread. Java needs a temporary folder."""
+    converter = Path("vendor/bin/bfconvert").absolute()
+    converter.parent.mkdir(parents=True)
+    converter.write_text(
+        "#!/bin/sh\nprintf cuda >/proc/self/task/$$/comm && said=named\n"
+        ': >"${JAVA_TOOL_OPTIONS##*-Djava.io.tmpdir=}/decoder" && echo "${said-not}, unpacked"\n'
+    )
+    converter.chmod(0o755)
+    own = anna.new_project("Vendor")
+    own.put("a.czi", b"ZISRAWFILE")
+    variables = {"PATH": f"{converter.parent}:{os.environ['PATH']}", "FRAG_BIOFORMATS": ""}
+    for option, said in ("", b"not"), ("--device cpu", b"not"), ("--device auto", b"named"):
+        with lab.restarted_with(option, **variables):
+            answer = own.request("GET", "/files/own/thumbnail.jpg?image=a.czi")[1]
+            assert said + b", unpacked" in answer, answer
+    assert lab.server.log.read_text().count("lets projects write below /proc") == 1
 
 
 def check_backup(lab, files):
@@ -338,10 +422,12 @@ def service():
     shutil.copytree("images", "share/study")
     with Laboratory() as lab:
         anna = lab.open("--encoder encoder --offer share").invite("anna")
+        check_copies_of_away_originals(lab, anna)
         check_share(lab, anna)
         check_health(lab, anna)
         check_certificates(lab, anna)
         check_encoders(lab, anna)
+        check_programs(lab, anna)
         check_backup(lab, files)
     settings = Path(os.environ["FRAG_SOURCE_DIR"], "tools/laboratory.toml").read_text()
     Path("service.toml").write_text(settings.replace("\n# ", "\n").replace("8443", "port"))
@@ -350,7 +436,45 @@ def service():
     )
 
 
+def hanging():
+    """The share answers again only after all that must not wait for it has happened."""
+    files = pool()
+    shutil.copytree("images", "disk/study")
+    patient = files[0].read_bytes() + b"."
+    Path("disk/study/cells/P-1.png").write_bytes(patient)
+    with Laboratory() as lab, Share("disk", "share") as share, ThreadPoolExecutor(300) as threads:
+        anna = lab.open("--encoder encoder --offer share --offer images").invite("anna")
+        held, other = anna.new_project("Held"), anna.new_project("Other")
+        held.ask("/v1/offers", {"folder": "share/study"})
+        held.ask("/v1/settings", ENDLESS)
+        held.ask("/v1/task", {"do": "train"})
+        until(lambda: tasks(lab) == [("Held", False)], "its turn")
+        share.hang()
+        asked = [threads.submit(held.request, "GET", "/v1/images") for _ in range(300)]
+        other.ask("/v1/offers", {"folder": "images"})
+        assert {one.result()[0] for one in asked} <= {503, 504}
+        assert b"does not answer" in held.request("GET", "/v1/project")[1]
+        assert other.request("POST", "/v1/offers", {"folder": "share"})[0] == 503
+        until(lambda: "images" in other.ask("/v1/offers"), "the other folder")
+        assert "folders" in health(anna)[1]["warnings"]
+        other.train()
+        other.put("copy.png", patient)
+        assert "does not answer" in lab.command("withdraw", "P-1", status=8)
+
+        assert lab.server.stop() == 0
+        lab.kill_and_start()
+        assert "copy.png" in other.ask("/v1/files")["files"]
+        share.answer()
+        until(held.is_answered, "the project")
+        assert "copy.png" not in other.ask("/v1/files")["files"]
+        share.hang()
+        threads.submit(held.request, "GET", "/v1/images")
+        assert lab.server.stop() == 0
+
+
+if sys.argv[1] == "hanging":
+    enter_own_mounts()
 with tempfile.TemporaryDirectory() as folder:
     os.chdir(folder)
     samples.encoder()
-    {"people": people, "service": service}[sys.argv[1]]()
+    {"people": people, "service": service, "hanging": hanging}[sys.argv[1]]()
