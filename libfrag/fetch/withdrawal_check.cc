@@ -17,6 +17,7 @@
 #include "libfrag/fetch/health.h"
 #include "libfrag/fetch/mirror_address.h"
 #include "libfrag/fetch/withdrawals.h"
+#include "libfrag/http/client/known_servers.h"
 #include "libfrag/http/client/url.h"
 
 namespace frag {
@@ -34,9 +35,13 @@ struct Question {
   std::jthread thread{};
 };
 
-bool refuses_credentials(const Error& error) {
+// Public file servers answer 403 for what they lack, so that counts only if credentials were sent.
+bool refuses_credentials(const Error& error, const std::string& url, const std::string& token) {
   const auto* answer = dynamic_cast<const http::AnswerError*>(&error);
-  return error.code() == Errc::refused && (answer == nullptr || answer->status() != 409);
+  if (answer == nullptr || answer->status() != 403)
+    return error.code() == Errc::refused && (answer == nullptr || answer->status() != 409);
+  return !token.empty() || !url.starts_with("http") || url != http::shown_url(url) ||
+         !http::known_server(url).token.empty();
 }
 
 std::exception_ptr refusal_of(const std::string& url, const Error& error) {
@@ -100,7 +105,8 @@ struct WithdrawalCheck::Impl {
         fault = std::current_exception();
       } catch (const Error& error) {
         if (error.code() == Errc::interrupted) return;
-        if (refuses_credentials(error)) fault = refusal_of(question.url, error);
+        if (refuses_credentials(error, question.url, client.bearer_token))
+          fault = refusal_of(question.url, error);
         has_replied = dynamic_cast<const http::AnswerError*>(&error) != nullptr;
         health.learn(error, CheckClock::now());
         problem = error.what();

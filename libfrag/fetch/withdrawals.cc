@@ -227,8 +227,9 @@ class Sweeper {
                   "or write it again without the withdrawn images");
   }
 
-  // The site cuts its images again for the next job.
+  // The site cuts its images again for the next job. Without its recipe, it has cut none.
   void clear_site(const fs::path& folder) {
+    if (!fs::exists(folder / kRecipeOfSite)) return;
     const fs::path dataset = *of_sites_.insert(folder / kDatasetInFolder).first;
     if (!fs::exists(dataset) || !holds_them(dataset) ||
         !announce("the dataset of the site " + folder.string() +

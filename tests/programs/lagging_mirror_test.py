@@ -48,7 +48,7 @@ COMMANDS = {
     "worker": "fragtrain worker --aggregator {aggregator} --threads 1",
     "task": "fragtrain task task.json --weights start.safetensors -o out.safetensors --threads 1",
 }
-WAYS = ["--mirror-tokens", "variable", "netrc", "password", "--token-file"]  # the last only for frag
+WAYS = ["--mirror-tokens", "variable", "netrc", "password", "--token-file"]  # only frag has that
 TROUBLES = ["slow", "silent", "401", "429", "500", "429 at first", "500 at first"]
 
 

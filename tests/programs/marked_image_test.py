@@ -62,7 +62,7 @@ WRITERS = [
     f"fragtrain predict mapper images -o stopped.csv --part 1/1 {ONE}",
     f"fragtrain predict run d.frag -o stopped-dataset.csv --part 1/1 {ONE}",
     "fragtrain study measured -o study --condition ^(.)/ --specimen /(.*) --points 24",
-    f"fragtrain export classifier --to bioimageio --licence MIT --sample images/{MARKED} -o bio.zip",
+    f"fragtrain export classifier --to bioimageio --licence MIT --sample images/{MARKED} -o a.zip",
     f"fragtrain embed d.frag --from encoder --invitation anna.json --workers-only {ONE}",
 ]
 # A new command belongs into one of these lists.

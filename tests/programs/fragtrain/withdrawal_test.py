@@ -40,14 +40,19 @@ def first_of(split):
 
 def check_features():
     """The files that go are those which an embedding of all other images lacks."""
-    for words in [], ["--features", "named"], ["--features", "forgotten"]:
+    become("colleague")
+    for folder in "named", "forgotten":
+        train("embed", "d", "--features", folder)
+    become("cache")
+    for words in [], ["--features", "recorded"]:
         train("embed", "d", *words)
     shutil.copytree("d", "old")
     assert len(feature_files(CACHE)) == 24
     name = first_of("test")
     assert withdraw("--image", name, "--dry-run")["feature_files"] == 0
     assert "no features" in program("frag", "withdraw", "d", "--features", "im", status=4)
-    assert withdraw("--image", name, "--features", "named")["feature_files"] == 2
+    assert withdraw("--image", name, "--features", "named")["feature_files"] == 3
+    assert feature_files("recorded") == feature_files("named")
     train("embed", "d", "--features", "fresh")
     staying = feature_files("fresh")
     assert len(staying) == 23 and feature_files(CACHE) == feature_files("named") == staying
