@@ -10,6 +10,8 @@ frag_script_test("a pip worker tells the faults of its machine from those of a j
 frag_script_test("invitations work behind a department's proxy" PRELOADED SCRIPT proxy_test.py)
 frag_script_test("a pip worker gets its batches packed, without loss"
   PRELOADED SCRIPT batches_test.py)
+frag_script_test("a pip worker heeds a late withdrawal, or says that it could not check"
+  PRELOADED SCRIPT withdrawals_test.py)
 frag_script_test("both kinds of worker outlast the same faults of connections"
   PRELOADED SCRIPT connections_test.py)
 frag_script_test("both kinds of worker move few bytes in few round trips"

@@ -5,6 +5,8 @@ import contextlib
 import http.client
 import itertools
 import json
+import logging
+import math
 import queue
 import threading
 import time
@@ -22,11 +24,14 @@ from .errors import BadInputError, RefusedError, UnavailableError, WithdrawnErro
 from .task import Task
 from .web import Answer, Invitation, Json, Server, fill
 
+log = logging.getLogger(__name__)
+
 LARGEST_BATCH = 64 << 20  # bytes, as for a mirror
 LARGEST_ANSWER = LARGEST_BATCH + (8 << 20)
 LONGEST_LINE = 4 << 20
 LANES = 4  # connections, since one is slow on a link that loses packets
 AHEAD = 16 << 20  # no further answer is requested while this many bytes wait in all lanes
+HEAD_START, OVERDUE = 0.5, 20  # seconds after which a look lets the task begin, and is told
 
 
 @dataclass(frozen=True)
@@ -52,6 +57,9 @@ class Mirrors:
         self.withdrawn: set[str] = set()
         self._invitation = invitation
         self._next_look: dict[tuple[Server, str], float] = {}
+        self._untold: dict[tuple[Server, str], str] = {}  # the addresses of looks that go on
+        self._refusal: RefusedError | None = None
+        self._lock = threading.Lock()
 
     def of(self, lease: Json) -> list[Server]:
         if lease.get("hosted"):
@@ -62,28 +70,63 @@ class Mirrors:
                 mirrors.append(self._invitation.mirror(address))
         if not mirrors:
             raise RefusedError("a pip worker needs a fragd among the job's mirrors")
-        for look in ((mirror.briefly(), lease["dataset"]) for mirror in mirrors):
-            # Short tasks and silent mirrors spend a fiftieth of the time on this at most.
-            if (began := time.monotonic()) >= self._next_look.get(look, 0):
-                self.look(*look)
-                self._next_look[look] = began + 50 * (time.monotonic() - began)
+        looks, now = [], time.monotonic()
+        for look in ((mirror, lease["dataset"]) for mirror in mirrors):
+            if now >= self._next_look.get(look, 0):
+                self._next_look[look], self._untold[look] = math.inf, look[0].address
+                looks.append(threading.Thread(target=self._insist, args=(look, now), daemon=True))
+                looks[-1].start()
+        for thread in looks:
+            thread.join(now + HEAD_START - time.monotonic())
         first = lease["part"] % len(mirrors)
         return mirrors[first:] + mirrors[:first]
 
-    def look(self, mirror: Server, dataset: str) -> None:
-        """As libfrag/fetch/withdrawals.cc: without a newer version, all its datasets count."""
-        newest = f"/files/dataset.json?newest={dataset}"
-        with contextlib.suppress(WorkerError):
-            try:
-                answers = [mirror.ask("GET", newest)]
-            except UnavailableError:  # a connection that was kept may have died in silence
-                answers = [mirror.ask("GET", newest)]
-            if answers[0].status == 409:
-                for other in mirror.ask("GET", "/v1/datasets").json.get("datasets", []):
-                    answers.append(mirror.ask("GET", f"/files/dataset.json?dataset={other['id']}"))
-            # A new set, because the thread of an earlier task may still read the old one.
-            marks = (answer.json.get("withdrawn", []) for answer in answers)
-            self.withdrawn = self.withdrawn.union(*marks)
+    def marks(self) -> set[str]:
+        """Those known by now. RefusedError if a mirror has refused its token."""
+        if self._refusal:
+            raise self._refusal
+        return self.withdrawn
+
+    def tell_unchecked(self, *looks: tuple[Server, str]) -> None:
+        for look in looks or list(self._untold):
+            if address := self._untold.pop(look, ""):
+                log.info("withdrawals were not checked at %s, which has not answered", address)
+
+    def _insist(self, look: tuple[Server, str], began: float) -> None:
+        (overdue := threading.Timer(OVERDUE, self.tell_unchecked, [look])).start()
+        # The first try is brief, because a connection that was kept may have died in silence.
+        mirror, pause = look[0].briefly(), 0.25
+        while failure := self.look(mirror, look[1]):
+            time.sleep(getattr(failure, "retry_after", 0) or pause)
+            mirror, pause = look[0], min(2 * pause, 5)
+        overdue.cancel()
+        self._untold.pop(look, "")
+        # Short tasks spend a fiftieth of their time on waiting for this, at most.
+        self._next_look[look] = began + 50 * min(time.monotonic() - began, HEAD_START)
+
+    def look(self, mirror: Server, dataset: str) -> Exception | None:
+        """Returns why it has no answer. Without a newer version, all datasets of a mirror count."""
+        path = "/files/dataset.json"
+        try:
+            answers = [first := mirror.ask("GET", f"{path}?newest={dataset}")]
+            if first.status in (401, 403):
+                self._refusal = RefusedError(
+                    f"{mirror.address} refuses the check for withdrawals ({first.detail}); ask "
+                    "for an invitation with its token, from fragagg invite --mirror-tokens"
+                )
+            if first.status in (401, 403, 404):  # with 404, it is no fragd
+                return None
+            if first.status == 409:
+                others = mirror.ask("GET", "/v1/datasets").expect_ok()["datasets"]
+                answers = [mirror.ask("GET", f"{path}?dataset={one['id']}") for one in others]
+            for answer in answers:
+                if not answer.expect_ok():
+                    raise UnavailableError(f"{mirror.address} sends no dataset.json")
+                with self._lock:  # a new set, because other threads may still read the old one
+                    self.withdrawn = self.withdrawn.union(answer.json.get("withdrawn", []))
+        except (WorkerError, LookupError, TypeError) as error:
+            return error
+        return None
 
 
 @dataclass
@@ -111,6 +154,7 @@ class Batches:
         self._every: int = max(1, min(allowed, LANES))
         self._lanes = [_Lane(number) for number in range(self._every)]
         self._first: Batch | None = None
+        self._cleared: set[str] = set()  # marks of which a mirror has found none in the dataset
         self._start(self._lanes[0])
 
     def await_first(self) -> None:
@@ -123,6 +167,11 @@ class Batches:
             self._before_step()
             self._task.count("steps")
             yield batch
+
+    def confirm(self) -> None:
+        """Call it before the result is delivered: marks may have come after the last request."""
+        if self._known.marks() - self._cleared:
+            self._task.persist(partial(self._read_from_any, _Lane(self.outline["batches"] - 1)))
 
     def _take(self, number: int) -> Batch:
         lane = self._lanes[number % self._every]
@@ -148,30 +197,33 @@ class Batches:
             lane.arrived.put(error)
 
     def _read_from_any(self, lane: _Lane) -> None:
-        errors = []
+        errors, dataset = [], self._task.lease["dataset"]
         for mirror in self._mirrors:
             if lane.next >= self.outline.get("batches", 1):  # only the end of an answer was lost
                 return
+            marks = self._known.marks()
             try:
-                self._read_answer(mirror, lane)
+                self._read_answer(mirror, lane, marks)
             except (WithdrawnError, UnavailableError, BadInputError, RefusedError) as error:
                 errors.append(error)
-                if isinstance(error, WithdrawnError):  # a stale copy must then refuse too
-                    self._known.look(mirror.briefly(), self._task.lease["dataset"])
+                # A stale copy must then refuse too, and cannot without the marks.
+                if isinstance(error, WithdrawnError) and self._known.look(mirror, dataset):
+                    raise
                 self._mirrors = [*(other for other in self._mirrors if other != mirror), mirror]
             else:
                 return
         order = WithdrawnError, UnavailableError, BadInputError, RefusedError
         raise min(errors, key=lambda one: order.index(type(one)))
 
-    def _read_answer(self, mirror: Server, lane: _Lane) -> None:
+    def _read_answer(self, mirror: Server, lane: _Lane, marks: set[str]) -> None:
         lease, shape = self._task.lease, self._task.calls["input"]
-        request = {"lease": lease, "input": shape, "withdrawn": sorted(self._known.withdrawn)}
+        request = {"lease": lease, "input": shape, "withdrawn": sorted(marks)}
         path = f"/v1/batches?dataset={lease['dataset']}&skip={lane.next}&every={self._every}"
         count = partial(self._task.count, "download_bytes")
         with mirror.open("POST", f"{path}&packed=1", request) as response:
             if response.status != 200:
                 raise self._refusal(Answer.read(mirror.address, response))
+            self._cleared = marks
             try:
                 head, before = _read_line(response), lane.bytes_read
                 if not lane.next < head["end"] <= head["batches"]:

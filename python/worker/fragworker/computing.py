@@ -50,6 +50,7 @@ class _Parent(logging.Handler):
         """Does not wait for the step that another thread computes."""
         try:
             if self.worker:
+                self.worker.mirrors.tell_unchecked()
                 self.worker.give_up(failure)
         finally:
             os._exit(0)

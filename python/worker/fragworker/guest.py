@@ -120,6 +120,10 @@ class Guest:
             process.join(TIME_TO_LEAVE)
             process.kill()
             process.join()
+            with contextlib.suppress(EOFError, OSError):  # its last words
+                while pipe.poll():
+                    if (message := pipe.recv())[0] == "line":
+                        log.info("%s", message[1])
             pipe.close()
         if why:
             log.info("leaving for now, since %s", why)

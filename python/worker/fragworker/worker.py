@@ -54,7 +54,7 @@ class Worker:
         self._memory = options.memory
         self._aggregator = Aggregator(invitation.aggregator, options.name)
         log.info("joined %s, with %s", invitation.aggregator.address, self.device_name)
-        self._mirrors = Mirrors(invitation)
+        self.mirrors = Mirrors(invitation)
         # Only the address in an invitation leads to the mirror of owners' copies.
         self._abilities = ABILITIES + (["hosted"] if invitation.is_from_file else [])
         self._trainer, self._rounder = training.Trainer(), training.Rounder()
@@ -125,7 +125,7 @@ class Worker:
         lease = task.lease
         if self._network is None or self._network.calls != task.calls:
             self._network = Network(task.calls, self._device, self._memory)
-        batches = Batches(task, self._mirrors, self.before_step)
+        batches = Batches(task, self.mirrors, self.before_step)
         with task.waiting_for("download"):
             weights = self._versions.fetch(lease, transfers)
         batches.await_first()
@@ -149,6 +149,7 @@ class Worker:
             kinds, card = weights.kinds | {"sparse.bits": "index"}, None
             done = f"loss {report['loss']:.3g}, accuracy {report.get('accuracy', 0):.3f},"
         seconds = time.perf_counter() - began
+        batches.confirm()
         origin = {"task": lease["task"], "start": weights.digest, "dataset": lease["dataset"]}
         file = write_result(tensors, kinds, {**report, **origin, "seconds": seconds}, card)
         return file, f"{done} {report.get('fragments', 0):,} fragments in {seconds:.1f} s"
