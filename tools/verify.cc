@@ -32,6 +32,7 @@ void print(const VerifyReport& report) {
   const std::string inside = report.kind == "dataset" ? "source" : "member";
   std::cout << report.place << ": "
             << (report.whole()            ? "intact"
+                : report.refused          ? "REFUSED"
                 : only_unfinished(report) ? "NOT FINISHED"
                                           : "DAMAGED")
             << ", " << count_of(report.files, "file") << ", " << count_of(report.members, inside)
@@ -40,6 +41,7 @@ void print(const VerifyReport& report) {
 
 std::string remedy(const VerifyReport& report) {
   if (only_unfinished(report)) return "run the same frag pack again to finish the export";
+  if (report.refused) return "follow the advice above";
   if (report.in_place) return "restore the images named above, or cut again";
   const std::string replace = "replace the files named above from an intact copy";
   return report.kind == "dataset" ? replace + ", or delete the dataset and copy it again" : replace;

@@ -28,6 +28,7 @@ struct VerifyReport {
 
   std::uint64_t unfinished = 0;  // entries of `damage` that are unfinished parts of an export
   bool in_place = false;         // the dataset's images are outside its folder
+  bool refused = false;          // its files are whole, and `damage` says why it cannot be used
 
   bool whole() const { return damage.empty(); }
 };

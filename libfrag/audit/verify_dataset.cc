@@ -4,19 +4,28 @@
 #include <algorithm>
 #include <functional>
 #include <memory>
+#include <mutex>
+#include <utility>
 
 #include "libfrag/audit/verify_checks.h"
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/user_record.h"
 
 namespace frag {
 namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::size_t kSourcesInACheck = 16;
+constexpr std::size_t kSourcesInACheck = 16, kSourcesOfLargeFile = 256;
+
+// Of a stored file, which many sources may share.
+struct Hashed {
+  std::once_flag once;
+  bool is_intact = false;
+};
 
 // A dataset's tables and tars, as far as they are readable.
 struct Place {
@@ -41,20 +50,23 @@ const FileReader* open_place(const Place& place, const SourceFile& file,
 // `decode` throws Errc::bad_input if the intact file does not give what the table states. False if
 // its shard is missing, which is reported as a file.
 bool check_stored(const Place& place, const SourceFile& file, const std::string& name,
-                  const std::function<void(const DatasetFolder&)>& decode, PixelCheck pixels,
-                  VerifyReport& report) {
+                  Hashed& hashed, const std::function<void(const DatasetFolder&)>& decode,
+                  PixelCheck pixels, VerifyReport& report) {
   const bool in_place = file.shard == kNoShard;
   std::unique_ptr<FileReader> own;
   const FileReader* shard = open_place(place, file, own);
   if (shard == nullptr && !in_place) return false;
   Damage damage{in_place ? file.name : place.tables.shards[file.shard].file, name, file.offset,
                 file.offset + file.bytes, ""};
+  const auto hash = [&] {
+    hashed.is_intact = sha256_of(*shard, file.offset, file.bytes) == file.sha256;
+  };
   if (shard == nullptr) {
     damage.problem = "is missing from " + place.tables.in_place;
   } else if (damage.end > shard->size()) {
     damage.problem = "the file ends at byte " + std::to_string(shard->size()) +
                      ", before the end of this source";
-  } else if (sha256_of(*shard, file.offset, file.bytes) != file.sha256) {
+  } else if (std::call_once(hashed.once, hash); !hashed.is_intact) {
     damage.problem = "the stored file is damaged (its SHA-256 differs from the table's)";
   } else if (pixels == PixelCheck::decode && place.folder) {
     try {
@@ -71,16 +83,19 @@ bool check_stored(const Place& place, const SourceFile& file, const std::string&
   return true;
 }
 
-void check_source(const Place& place, std::uint32_t number, PixelCheck pixels,
+void check_source(const Place& place, std::uint32_t number, Hashed& file, PixelCheck pixels,
                   VerifyReport& report) {
   const Source source = place.tables.sources[number];
   const auto decode_image = [number](const DatasetFolder& folder) { folder.verify_pixels(number); };
-  if (check_stored(place, source.file, source.name, decode_image, pixels, report)) ++report.members;
+  if (check_stored(place, source.file, source.name, file, decode_image, pixels, report))
+    ++report.members;
   if (!source.mask) return;
   const auto decode_mask = [number](const DatasetFolder& folder) {
     if (folder.catalog().has_masks()) folder.read_mask(number);
   };
-  check_stored(place, source.mask->file, "the mask of " + source.name, decode_mask, pixels, report);
+  Hashed mask;
+  check_stored(place, source.mask->file, "the mask of " + source.name, mask, decode_mask, pixels,
+               report);
 }
 
 // Reads the tables; reports damage that prevents this.
@@ -100,13 +115,18 @@ bool read_tables(const fs::path& folder, Place& place, VerifyReport& report) {
   }
 }
 
-void open_folder(const fs::path& folder, PixelCheck pixels, Place& place, VerifyReport& report) {
+// Returns why other commands would not open it; empty if they would.
+std::string open_folder(const fs::path& folder, PixelCheck pixels, Place& place,
+                        VerifyReport& report) {
   try {
-    place.folder = std::make_unique<DatasetFolder>(folder);
+    place.folder = std::make_unique<DatasetFolder>(folder, EvenIfWithdrawn());
+    heed_recorded_withdrawals(place.folder->catalog(), folder);
+    return {};
   } catch (const Error& error) {
     if (error.code() == Errc::io) throw;
-    if (pixels == PixelCheck::decode)
+    if (pixels == PixelCheck::decode && !place.folder)
       report.notes.push_back(std::string("no pixels were compared: ") + error.what());
+    return error.what();
   }
 }
 
@@ -149,7 +169,8 @@ std::vector<StatedFile> stated_files(const fs::path& folder, const Tables* table
 
 void verify_dataset(const fs::path& folder, PixelCheck pixels, VerifyReport& report) {
   Place place;
-  open_folder(folder, pixels, place, report);  // also completes an interrupted `frag split`
+  // This also completes an interrupted `frag split`.
+  const std::string refusal = open_folder(folder, pixels, place, report);
   Checks checks;
   const bool readable = read_tables(folder, place, report);
   for (const StatedFile& stated :
@@ -157,20 +178,33 @@ void verify_dataset(const fs::path& folder, PixelCheck pixels, VerifyReport& rep
     checks.add([&folder, stated](VerifyReport& part) { check_stated(folder, stated, part); });
   }
   report.in_place = readable && !place.tables.in_place.empty();
+  const SourceTable& sources = place.tables.sources;
+  std::vector<Hashed> files(sources.files());
   if (readable) {
     VerifyReport said_already;  // a missing tar is already reported as a file
     for (std::uint32_t i = 0; i < place.tables.shards.size(); ++i)
       place.shards.push_back(open_or_report(folder, place.tables.shards[i].file, said_already));
-    const std::size_t count = place.tables.sources.size();
+    const std::size_t count = sources.size();
+    std::optional<std::uint32_t> alone;  // a large file, whose sources are checked before others
     for (std::size_t first = 0; first < count; first += kSourcesInACheck) {
-      checks.add([&place, pixels, first,
-                  end = std::min(first + kSourcesInACheck, count)](VerifyReport& part) {
+      // The folder keeps one file open, so threads that alternate would unpack it again and again.
+      const std::uint32_t file = sources.file_number(first);
+      const std::size_t later = first + kSourcesOfLargeFile;
+      if (pixels == PixelCheck::decode && file != alone) {
+        const bool is_large = later < count && sources.file_number(later) == file;
+        if (is_large || alone) std::exchange(checks, {}).run(report);
+        alone = is_large ? std::optional(file) : std::nullopt;
+      }
+      checks.add([&, first, end = std::min(first + kSourcesInACheck, count)](VerifyReport& part) {
         for (std::size_t i = first; i < end; ++i)
-          check_source(place, static_cast<std::uint32_t>(i), pixels, part);
+          check_source(place, static_cast<std::uint32_t>(i), files[sources.file_number(i)], pixels,
+                       part);
       });
     }
   }
   checks.run(report);
+  report.refused = report.whole() && !refusal.empty();
+  if (report.refused) report.damage.push_back({kDatasetFile, "", 0, 0, refusal});
 }
 
 }  // namespace frag

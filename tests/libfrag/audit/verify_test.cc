@@ -2,6 +2,7 @@
 #include "libfrag/audit/verify.h"
 
 #include <catch2/catch.hpp>
+#include <fstream>
 
 #include "libfrag/base/file.h"
 #include "libfrag/dataset/folder.h"
@@ -100,6 +101,43 @@ TEST_CASE("a missing file of a dataset is reported") {
       GENERATE(as<std::string>{}, "dataset.json", "sources.jsonl", "SHA256SUMS", "store/00000.tar");
   fs::remove(dataset / file);
   CHECK(names(verify(dataset), file));
+}
+
+TEST_CASE("a file with many sources is not read again for each of them") {
+  constexpr std::uint32_t kRecords = 2000;
+  const TempDir dir;
+  const auto big_endian = [](std::initializer_list<std::uint32_t> numbers) {
+    std::string bytes;
+    for (const std::uint32_t number : numbers) {
+      for (const int shift : {24, 16, 8, 0}) bytes += static_cast<char>(number >> shift);
+    }
+    return bytes;
+  };
+  for (const int set : {1, 2}) {
+    const std::string name = "images/set" + std::to_string(set);
+    test::write_text(dir / (name + "-images-idx3-ubyte"),
+                     big_endian({0x803, kRecords, 32, 32}) +
+                         test::noise_image(32, std::int64_t{32} * kRecords, 1, set).packed());
+    test::write_text(dir / (name + "-labels-idx1-ubyte"),
+                     big_endian({0x801, kRecords}) + std::string(kRecords, '\1'));
+  }
+  CutOptions options = test::small_cut(dir);
+  options.recipe = parse_recipe("tile = 32\nangles = '0'\nsplit = 'train'\nlabels = 'set'", "");
+  cut(options);
+  const auto bytes_read = [] {
+    std::string key;
+    std::uint64_t count = 0;
+    REQUIRE(std::ifstream("/proc/self/io") >> key >> count);
+    return count;
+  };
+  const fs::path shard = options.dataset / "store/00000.tar";
+  const std::uint64_t before = bytes_read();
+  const VerifyReport report = verify(options.dataset, PixelCheck::decode);
+  CHECK(bytes_read() - before < 10 * fs::file_size(shard));
+  CHECK(report.whole());
+  CHECK(report.members == 2 * kRecords);
+  flip(shard, fs::file_size(shard) / 4);
+  CHECK(verify(options.dataset).damage.size() == 1 + kRecords);
 }
 
 TEST_CASE("a freshly written export verifies in every layout") {
