@@ -79,18 +79,17 @@ http::ServerOptions server_options(const FragdOptions& options, Front& front, Ac
   return server;
 }
 
-// If one fails, prints the error, keeps the old one in use, and still reloads the other.
+// If one fails, prints the error and its consequence, and still reloads the other.
 void on_hangup(Tokens* tokens, AccessLog* log) {
-  const auto attempt = [](const auto& work) {
+  const auto attempt = [](const auto& work, const char* consequence) {
     try {
       work();
     } catch (const Error& error) {
-      std::cerr << "fragd: after SIGHUP: " << error.what() << "; continuing with the old one"
-                << std::endl;
+      std::cerr << "fragd: after SIGHUP: " << error.what() << consequence << std::endl;
     }
   };
-  if (tokens != nullptr) attempt([&] { tokens->reload(); });
-  if (log != nullptr) attempt([&] { log->reopen(); });
+  if (tokens != nullptr) attempt([&] { tokens->reload(); }, "; all unread tokens are revoked");
+  if (log != nullptr) attempt([&] { log->reopen(); }, "; continuing with the old one");
 }
 
 // Returns when no request is in progress, or after the time limit.

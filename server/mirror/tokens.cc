@@ -26,23 +26,26 @@ Tokens::Tokens(std::filesystem::path file) : file_(std::move(file)) {
 }
 
 void Tokens::reload() {
-  std::vector<std::string> digests;
-  std::size_t line = 0;
+  const std::lock_guard lock(mutex_);
+  digests_.clear();  // whatever fails, a revoked token must not stay valid
+  std::size_t line = 0, bad = 0;
   for (const std::string& text : split_text(read_file(file_, kMostBytes), '\n')) {
     ++line;
     const std::string token(trimmed(text));
     if (token.empty() || token.front() == '#') continue;
-    if (!std::all_of(token.begin(), token.end(), is_graphic))
-      throw Error(Errc::bad_input, file_.string() + ":" + std::to_string(line) +
-                                       ": a token contains no spaces; write one token per line");
-    digests.push_back(sha256_hex(token));
+    if (std::all_of(token.begin(), token.end(), is_graphic)) {
+      digests_.push_back(sha256_hex(token));
+    } else {
+      bad = line;
+    }
   }
-  if (digests.empty())
+  if (bad > 0)
+    throw Error(Errc::bad_input, file_.string() + ":" + std::to_string(bad) +
+                                     ": a token contains no spaces; write one token per line");
+  if (digests_.empty())
     throw Error(Errc::bad_input, file_.string() +
                                      " contains no tokens, so every request would be rejected; add "
                                      "one token per line");
-  const std::lock_guard lock(mutex_);
-  digests_ = std::move(digests);
 }
 
 bool Tokens::allow(const std::string& token) const {

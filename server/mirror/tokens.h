@@ -17,7 +17,7 @@ class Tokens {
   // cannot be read; Errc::bad_input if it contains no token or a line is not a token.
   explicit Tokens(std::filesystem::path file);
 
-  // Errors as the constructor; the old tokens then stay in use.
+  // Errors as the constructor; only the tokens that it could read are then valid.
   void reload();
   // True if the token is valid. Compares all digests in full, in constant time.
   bool allow(const std::string& token) const;

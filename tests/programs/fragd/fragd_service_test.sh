@@ -70,7 +70,7 @@ grep -q '^fragd_requests_total{route="/v1/sample",status="400"} 1$' answer ||
   fail "metrics: $(grep requests_total answer)"
 grep -q '^fragd_cache_misses_total 24$' answer || fail "metrics: $(grep cache answer)"
 
-# SIGHUP reloads the tokens and reopens the log; if the token file is invalid, the old tokens stay
+# SIGHUP reloads the tokens and reopens the log; an emptied token file revokes all
 mv access.log access.log.1; printf 'gamma\n' >tokens; kill -HUP $pid
 has_changed() {
   [[ $(code -H 'Authorization: Bearer gamma' "$url/v1/datasets") == 200 && -s access.log ]]
@@ -79,7 +79,7 @@ wait_until has_changed
 equal "$(code "${alpha[@]}" "$url/v1/datasets")" 401 "a removed token"
 mv access.log access.log.2; : >tokens; kill -HUP $pid
 wait_until grep -q 'after SIGHUP' fragd.err
-equal "$(code -H 'Authorization: Bearer gamma' "$url/v1/datasets")" 200 "a token from before"
+equal "$(code -H 'Authorization: Bearer gamma' "$url/v1/datasets")" 401 "a token from before"
 wait_until test -s access.log
 kill -TERM $pid; wait $pid || fail "SIGTERM of an idle fragd"
 
