@@ -4,6 +4,7 @@
 // transit; comparing mirrors detects a mirror that renders incorrectly.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <mutex>
 #include <optional>
@@ -76,6 +77,7 @@ class CrossCheck {
   const Confirm confirm_;
   FragmentRenderer renderer_;
   MaskRenderer masks_;
+  std::atomic<bool> has_missed_{false};  // a fragment came without another mirror's digest
 
   mutable std::mutex mutex_;     // guards all below
   std::vector<Health> healths_;  // of the mirrors as checkers

@@ -171,6 +171,8 @@ TEST_CASE("without a second rendering mirror nothing is confirmed, and everythin
   const Outcome outcome = fetch(bench, {one.url()}, Confirm::all);
   CHECK(outcome.came == kCount);
   CHECK(outcome.confirmed == 0);
+  CHECK_THAT(outcome.notes, Catch::Contains("not compared with a second mirror"));
+  CHECK(fetch(bench, {one.url()}, Confirm::some).notes.empty());
 }
 
 TEST_CASE("a mirror under two names does not confirm itself") {
