@@ -74,6 +74,7 @@ Response Front::ready() const {
   if (!warmer_.done()) return Response::json(answer, 503);
   Json& list = answer["disagreeing"] = Json::array();
   for (const auto& dataset : mirror_.datasets()) {
+    if (dataset->is_withdrawn()) return Response::problem(503, "a new version is not open yet");
     const Catalog& catalog = dataset->catalog();
     for (const auto& [source, reason] : dataset->disagreeing())
       list.push_back({{"dataset", catalog.id()},

@@ -9,6 +9,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/processors.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/layout.h"
 #include "server/mirror/batches.h"
 #include "server/mirror/files.h"
 #include "server/mirror/fragments.h"
@@ -37,6 +38,14 @@ Mirror::Folders borrowed(const std::vector<const DatasetFolder*>& folders) {
   Mirror::Folders shared;
   for (const DatasetFolder* folder : folders) shared.emplace_back(folder, [](const auto*) {});
   return shared;
+}
+
+// A client that has not asked for this very version can try again, and will then get the next.
+Mirror::Version usable(Mirror::Version version, const std::string& wanted = "") {
+  if (!version->is_withdrawn()) return version;
+  throw HttpError(wanted == version->catalog().id() ? 409 : 503,
+                  "images were withdrawn from " + version->name() +
+                      ", and this mirror has not opened the new version yet; use another mirror");
 }
 
 // A streamed body reads the dataset after the handler has returned.
@@ -142,7 +151,14 @@ Response Mirror::file(const Request& request) const {
   const std::string path = captured == request.captures.end() ? "" : captured->second;
   if (const std::size_t slash = path.find('/'); slash != std::string::npos) {
     if (const Version version = with_id(path.substr(0, slash)))
-      return holding(version, file_answer(*version, request, path.substr(slash + 1)));
+      return holding(version, file_answer(*usable(version, version->catalog().id()), request,
+                                          path.substr(slash + 1)));
+  }
+  if (const auto wanted = request.param("newest"); wanted && path == kDatasetFile) {
+    for (const auto& folder : folders_) {
+      const std::string next = folder->announced_after(newest_of(*wanted));
+      if (!next.empty()) return Response::text(next, "application/json");
+    }
   }
   if (path.empty() && folders_.size() > 1 && !request.param("dataset")) return folder_list(ids());
   const Version version = dataset_of(request);
@@ -178,12 +194,12 @@ Mirror::Version Mirror::with_id(const std::string& id) const {
 }
 
 Mirror::Version Mirror::dataset_of(const Request& request) const {
-  if (const auto wanted = request.param("newest")) return newest_of(*wanted);
+  if (const auto wanted = request.param("newest")) return usable(newest_of(*wanted));
   if (const auto wanted = request.param("dataset")) {
-    if (Version version = with_id(*wanted)) return version;
-    return only_one(*wanted, [&](const ServedDataset& one) { return one.is_called(*wanted); });
+    if (Version version = with_id(*wanted)) return usable(version, *wanted);
+    return usable(only_one(*wanted, [&](const auto& one) { return one.is_called(*wanted); }));
   }
-  if (folders_.size() == 1) return folders_.front()->newest();
+  if (folders_.size() == 1) return usable(folders_.front()->newest());
   throw HttpError(
       400,
       "this mirror serves " + std::to_string(folders_.size()) +
@@ -193,9 +209,11 @@ Mirror::Version Mirror::dataset_of(const Request& request) const {
 Mirror::Version Mirror::dataset_of_task(const Request& request) const {
   const std::string id = request.param("dataset").value_or("");
   const auto has_withdrawn = [&](const Version& newest) {
-    return newest->history().has(id) && !newest->history().withdrawn.empty();
+    return newest->history().has(id) &&
+           (newest->is_withdrawn() || !newest->history().withdrawn.empty());
   };
-  if (!with_id(id) && std::ranges::any_of(datasets(), has_withdrawn))
+  const Version own = with_id(id);
+  if (own ? own->is_withdrawn() : std::ranges::any_of(datasets(), has_withdrawn))
     throw HttpError(410, "dataset " + id.substr(0, 12) + " has ended, and images were withdrawn");
   return dataset_of(request);
 }

@@ -60,7 +60,9 @@ bool is_up_to_date(const DatasetFolder& folder) {
 }  // namespace
 
 ServedVersions::ServedVersions(std::shared_ptr<const DatasetFolder> folder, SourceCache& cache)
-    : path_(folder->path()), cache_(cache) {
+    : path_(folder->path()),
+      cache_(cache),
+      withdrawn_(history_of(folder->dataset_json()).withdrawn) {
   const std::string name = folder->name();
   newest_ = serve(std::move(folder), nullptr, name);
 }
@@ -75,11 +77,21 @@ ServedVersions::Version ServedVersions::serve(std::shared_ptr<const DatasetFolde
   return version;
 }
 
-void ServedVersions::withdraw(const Marks& withdrawn) {
+void ServedVersions::heed_marks(const std::string& dataset_json) {
+  const Marks marks = history_of(dataset_json).withdrawn;
+  const std::lock_guard opening(opening_);
+  if (std::exchange(withdrawn_, marks) == marks) return;
   for (const auto& one : opened_) {
     const Version version = one.lock();
-    if (version && holds_withdrawn(version->catalog(), withdrawn)) version->withdraw();
+    if (version && holds_withdrawn(version->catalog(), marks)) version->withdraw();
   }
+  const std::lock_guard lock(mutex_);
+  announced_ = dataset_json;
+}
+
+std::string ServedVersions::announced_after(const Version& version) const {
+  const std::lock_guard lock(mutex_);
+  return version == newest_ ? announced_ : "";
 }
 
 ServedVersions::Version ServedVersions::newest() const {
@@ -113,8 +125,7 @@ ServedVersions::Version ServedVersions::earlier(const std::string& id) {
     throw http::HttpError(503, "this earlier version cannot be served here, use another mirror: " +
                                    std::string(error.what()));
   }
-  if (version->catalog().id() != id ||
-      holds_withdrawn(version->catalog(), like->history().withdrawn))
+  if (version->catalog().id() != id || holds_withdrawn(version->catalog(), withdrawn_))
     return nullptr;
   const std::lock_guard lock(mutex_);
   earlier_[id] = {version, Clock::now()};
@@ -143,13 +154,13 @@ std::string ServedVersions::follow(bool at_once) {
       served_state_ = state;
       return {};
     }
+    heed_marks(read_file(path_ / kDatasetFile));  // also if the rest cannot be opened
     const auto folder = std::make_shared<const DatasetFolder>(path_);
     if (state_of_metadata(path_) != state) return {};  // its files may be of two versions
     if (!folder->catalog().in_place().empty())
       throw Error(Errc::usage, "its images are used in place; cut it without --in-place");
     const std::lock_guard opening(opening_);
     const Version next = serve(folder, old.get(), folder->name());
-    if (next->history().withdrawn != old->history().withdrawn) withdraw(next->history().withdrawn);
     served_state_ = state;
     return switch_to(next);
   } catch (const std::exception& error) {
@@ -158,7 +169,9 @@ std::string ServedVersions::follow(bool at_once) {
     failed_at_ = Clock::now();
     if (has_failed) return {};
     return path_.string() + " has changed, but cannot be served: " + error.what() +
-           "; continuing with version " + old->catalog().id();
+           (old->is_withdrawn() ? "; images were withdrawn, which ends version "
+                                : "; continuing with version ") +
+           old->catalog().id();
   }
 }
 
@@ -168,6 +181,7 @@ std::string ServedVersions::switch_to(const Version& next) {
   const Version old = std::exchange(newest_, next);
   const std::string &id = next->catalog().id(), &old_id = old->catalog().id();
   earlier_.erase(id);
+  announced_.clear();
   if (id == old_id) return {};  // only its signature is new
   // Another program than frag may have replaced the files; those that are open remain readable.
   const std::optional<std::time_t> stated = end_of_version(path_, old_id);

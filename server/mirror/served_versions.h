@@ -27,7 +27,9 @@ class ServedVersions {
   // `cache` must outlive this object and its versions.
   ServedVersions(std::shared_ptr<const DatasetFolder> folder, SourceCache& cache);
 
-  Version newest() const;
+  Version newest() const;  // may be withdrawn, until its successor is open
+  // The dataset.json of such a successor of `version`, if it has other marks; else empty.
+  std::string announced_after(const Version& version) const;
   // Null if `id` is not that of an earlier version that is still served. HttpError 503 if it is,
   // but cannot be opened.
   Version earlier(const std::string& id);
@@ -49,7 +51,7 @@ class ServedVersions {
                 const std::string& name);
   bool has_ended(const std::string& id, const Earlier& earlier) const;
   void close_unused();
-  void withdraw(const Marks& withdrawn);
+  void heed_marks(const std::string& dataset_json);
   std::string switch_to(const Version& next);
 
   const std::filesystem::path path_;
@@ -59,11 +61,13 @@ class ServedVersions {
   std::string served_state_, failed_state_;  // of the folder's files
   Clock::time_point failed_at_;
 
-  std::mutex opening_;  // held while a version is opened; guards the next
+  std::mutex opening_;  // held while a version is opened; guards the next two
+  Marks withdrawn_;
   std::vector<std::weak_ptr<const ServedDataset>> opened_;  // also those that only streams use
 
   mutable std::mutex mutex_;  // guards all below
   Version newest_;
+  std::string announced_;
   std::map<std::string, Earlier> earlier_;
 };
 

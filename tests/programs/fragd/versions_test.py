@@ -6,7 +6,9 @@ import json
 import os
 import shutil
 import tempfile
+import urllib.request
 from pathlib import Path
+from unittest import mock
 
 from changing_images import (
     RECIPE,
@@ -172,6 +174,30 @@ def check_damage_and_leftovers_do_not_reach_the_copy():
         shutil.copytree(earlier("d"), "copy.part")
         program("frag", "mirror", url, "copy")
     assert not os.path.exists("copy.part")
+
+
+def check_a_withdrawal_holds_although_the_new_version_cannot_be_opened():
+    first = make()
+    old = remove(0)
+    shutil.copytree("d.versions", "copy.versions")
+    shutil.copytree("d", "copy")
+    with fragd("copy") as (_, url):
+        with mock.patch.dict(os.environ, XDG_STATE_HOME=os.path.abspath("another user")):
+            program("frag", "withdraw", "d", "--image", "b/1.png")
+        new = Path("d/dataset.json").read_bytes()
+        put("arriving", new)
+        os.rename("arriving", "copy/dataset.json")
+        newest = f"{url}/files/dataset.json?newest={old}"
+        wait_until(lambda: get(newest) == (200, new), "the marks are passed on")
+        assert [sample(url, version)[0] for version in (first, old)] == [409, 409]
+        assert get(f"{url}/files/{old}/store/00000.tar")[0] == 409
+        for path in "readyz", "v1/fragments/0.png", "files/store/00000.tar":
+            assert get(f"{url}/{path}")[0] == 503, path
+        batches = urllib.request.Request(f"{url}/v1/batches?dataset={old}", b"{}")
+        assert get(batches)[0] == 410
+        shutil.copytree("d", "copy", dirs_exist_ok=True)
+        wait_for_version(url, "d")
+        assert sample(url, id_of("d"))[0] == 200
 
 
 def earlier(dataset):
