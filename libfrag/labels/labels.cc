@@ -262,9 +262,12 @@ class Scanner {
         leave_out(path, LeftOutFor::missing,
                   rule_.file + ":" + std::to_string(rows[i].line) +
                       " lists it, but the file does not exist");
+        scan_.left_out.back().group = rows[i].group;
       }
       for (; i < rows.size() && rows[i].path == path; ++i) {
         if (there) add(path, rows[i]);
+        if (!there && rows[i].group != scan_.left_out.back().group)
+          scan_.left_out.back().group = "";
       }
     }
     while (next != names.end()) pass();

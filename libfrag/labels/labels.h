@@ -68,7 +68,8 @@ inline bool is_fault(LeftOutFor reason) {
 struct LeftOut {
   std::string name;  // relative to the image folder
   LeftOutFor reason = LeftOutFor::unlisted;
-  std::string text;  // the reason for people, and what to do
+  std::string text;     // the reason for people, and what to do
+  std::string group{};  // of a missing file, if all its rows state the same
 };
 
 // A file that is not an image, or is hidden.

@@ -59,6 +59,9 @@ NamedForWithdrawal::NamedForWithdrawal(const WithdrawOptions& options, const Rec
     if (!file.group) file.group = rule.is_given() ? rule.group_of(file.name) : file.name;
     stated_[file.name].push_back(std::move(file));
   }
+  for (const LeftOut& file : scan.left_out) {
+    if (!file.group.empty()) missing_[file.name] = file.group;
+  }
 }
 
 // A survey names a group after its first image, but users know the folder or word that it found.
@@ -109,14 +112,16 @@ void NamedForWithdrawal::find_specimens(const Recipe& recipe,
   }
 }
 
-// For a source that the folder no longer lists, only the dataset can tell.
-std::string NamedForWithdrawal::group_of(const Source& row) const {
-  const auto file = stated_.find(file_of_source(row.name));
-  if (file == stated_.end()) return row.group;
+// nullopt if the folder no longer lists the source.
+std::optional<std::string> NamedForWithdrawal::stated_group(const Source& row) const {
+  const std::string name = file_of_source(row.name);
+  if (missing_.contains(name)) return missing_.at(name);
+  const auto file = stated_.find(name);
+  if (file == stated_.end()) return std::nullopt;
   for (const LabelledFile& entry : file->second) {
-    if (entry.box == row.box && entry.page.value_or(row.page) == row.page) return *entry.group;
+    if (entry.box == row.box && entry.page.value_or(row.page) == row.page) return entry.group;
   }
-  return row.group;
+  return std::nullopt;
 }
 
 bool NamedForWithdrawal::has(const Source& row) {
@@ -126,7 +131,9 @@ bool NamedForWithdrawal::has(const Source& row) {
     return found != names.end() && (found->second = true);
   };
   const std::string file = file_of_source(row.name);
-  std::vector<std::string> groups{group_of(row)};
+  const std::optional<std::string> stated = stated_group(row);
+  if (stated && has_group(*stated)) joined_.insert(row.group);
+  std::vector<std::string> groups{stated.value_or(row.group)};
   if (const auto specimen = specimens_.find(file); specimen != specimens_.end())
     groups.push_back(specimen->second);
   bool is_named = finds(images_, row.name);
@@ -139,6 +146,7 @@ bool NamedForWithdrawal::has(const Source& row) {
   if (is_named) return true;
   other_groups_.insert(groups.begin(), groups.end());
   staying_.emplace(row.group, row.name);
+  if (!stated) unlisted_[row.group].insert(row.name);
   return false;
 }
 
@@ -173,6 +181,12 @@ std::vector<std::string> NamedForWithdrawal::notes(std::vector<std::string> note
     notes.push_back(
         "images of the same group stay, because nothing names their specimen so, for example " +
         left->second + "; if they are of it, withdraw them too with --image");
+  }
+  for (const auto& [group, names] : unlisted_) {
+    if (!joined_.contains(group)) continue;
+    notes.push_back("images of the same group stay, because " + options_.folder.string() +
+                    " no longer tells whose they are: " + some_of(names) +
+                    "; if they are of that patient, withdraw them too with --image");
   }
   return notes;
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -33,13 +34,16 @@ class NamedForWithdrawal {
 
  private:
   void find_specimens(const Recipe& recipe, const std::vector<ExaminedSource>& sources);
-  std::string group_of(const Source& row) const;
+  std::optional<std::string> stated_group(const Source& row) const;
   std::string similar_to(const std::string& name) const;
 
   const WithdrawOptions& options_;
   std::map<std::string, bool> groups_, images_;              // whether a source has the name
   std::map<std::string, std::vector<LabelledFile>> stated_;  // by file; each has its group
   std::map<std::string, std::string> specimens_;             // by file, if its name tells one
+  std::map<std::string, std::string> missing_;               // the table's groups of deleted files
+  std::map<std::string, std::set<std::string>> unlisted_;    // by stored group, if they stay
+  std::set<std::string> joined_;  // stored groups that hold a named one of the folder
   std::set<std::string> other_groups_;
   std::set<std::string> touched_;               // stored groups with a specimen that is named
   std::map<std::string, std::string> staying_;  // by stored group: a source that is not named
