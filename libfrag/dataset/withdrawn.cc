@@ -35,15 +35,18 @@ void delete_withdrawn_versions(const fs::path& dataset) {
   // Says for which marks this was done, so that the tables are not read at every update.
   const fs::path done = kept_versions_of(dataset) / "withdrawn";
   const std::string digest = sha256_hex(join({withdrawn.begin(), withdrawn.end()}, "\n")) + "\n";
+  const auto entries_of = [](const fs::path& folder) {
+    return fs::is_directory(folder) ? fs::directory_iterator(folder) : fs::directory_iterator();
+  };
   try {
     if (fs::exists(done) && read_file(done) == digest) return;
     if (fs::exists(done)) fs::remove(done);
     if (withdrawn.empty()) return;
+    entries_of(done.parent_path());  // throws if the next line would overlook its versions
     for (const fs::path& version : kept_version_folders(dataset)) {
       if (may_hold_withdrawn(version, withdrawn)) remove_tree(version);
     }
-    std::error_code absent;
-    for (const auto& split : fs::directory_iterator(earlier_versions_of(dataset), absent)) {
+    for (const auto& split : entries_of(earlier_versions_of(dataset))) {
       if (!split.is_directory() || !may_hold_withdrawn(split.path(), withdrawn)) continue;
       for (const std::string name : {kSumsFile, kSourcesFile}) {
         fs::remove(split.path() / name);
