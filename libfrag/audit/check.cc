@@ -82,7 +82,9 @@ class Checker {
             if (options_.rotations) keypoints_[sketch] = keypoints_of(image);
           }
 
-          if (first_in_file[i]) metadata_[i] = read_metadata(folder_.read_source(i));
+          if (first_in_file[i])
+            metadata_[i] =
+                read_metadata(folder_.read_source(i), folder_.catalog().sources()[i].file.name);
           progress.add(1);
         });
   }
@@ -161,6 +163,7 @@ class Checker {
       add(WarningKind::owner, i, metadata_[i].owner);
       add(WarningKind::date, i, metadata_[i].date);
       add(WarningKind::slide_image, i, metadata_[i].slide_images);
+      if (metadata_[i].is_unread) add(WarningKind::unread, i, {"cut with --strip to remove them"});
     }
     for (std::size_t i = 0; i < sketches_.size(); ++i) {
       if (!sketches_[i].view.even) continue;

@@ -9,10 +9,12 @@
 #include <cctype>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vips/vips8>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
+#include "libfrag/image/formats/formats.h"
 #include "libfrag/image/formats/tiff_tags/layout.h"
 #include "libfrag/image/vips_session.h"
 
@@ -76,10 +78,7 @@ std::string_view exif_value(std::string_view text) {
 }
 
 // Searches an XMP packet for the properties that correspond to the EXIF fields above.
-void look_at_xmp(const vips::VImage& image, FileMetadata& metadata) {
-  std::size_t size = 0;
-  const auto* data = static_cast<const char*>(image.get_blob("xmp-data", &size));
-  const std::string_view packet(data, size);
+void look_at_xmp(std::string_view packet, FileMetadata& metadata) {
   const auto holds = [packet](const char* word) {
     return packet.find(word) != std::string_view::npos;
   };
@@ -109,7 +108,9 @@ void look_at_fields(const vips::VImage& image, FileMetadata& metadata) {
     } else if (field == "iptc-data") {
       note(metadata.owner, "IPTC");
     } else if (field == "xmp-data") {
-      look_at_xmp(image, metadata);
+      std::size_t size = 0;
+      const auto* data = static_cast<const char*>(image.get_blob("xmp-data", &size));
+      look_at_xmp({data, size}, metadata);
     }
   }
 }
@@ -124,6 +125,7 @@ void look_at_tag(const TiffTags& tags, const TiffTag& tag, FileMetadata& metadat
                                      {315, "Artist"},
                                      {316, "HostComputer"},
                                      {33432, "Copyright"}};
+  if (tag.number == 700) look_at_xmp(tags.value(tag), metadata);
   if (tag.number == 34853) note(metadata.location, "GPS directory");
   if (tag.number == 33723) note(metadata.owner, "IPTC");
   for (const Known& known : kKnown) {
@@ -203,7 +205,7 @@ bool is_tiff(std::string_view file) {
 
 }  // namespace
 
-FileMetadata read_metadata(std::string_view file) {
+FileMetadata read_metadata(std::string_view file, std::string_view name) {
   start_vips();
   FileMetadata metadata;
   look_at_tags(file, metadata);
@@ -211,12 +213,16 @@ FileMetadata read_metadata(std::string_view file) {
     look_at_fields(vips::VImage::new_from_buffer(file.data(), file.size(), ""), metadata);
   } catch (const vips::VError&) {
     vips_error_clear();
+    using enum ImageFormat;  // these have no metadata, or only the tags from above
+    const std::set<std::optional<ImageFormat>> complete{tiff, pnm, bmp, idx, cifar};
+    metadata.is_unread = !complete.contains(sniff_format(file, name));
   }
   try {
     if (is_tiff(file)) metadata.slide_images = slide_images(file);
     if (metadata.slide_images.empty()) look_at_layout(file, metadata);
   } catch (const vips::VError&) {
     vips_error_clear();
+    metadata.is_unread = true;
   }
   return metadata;
 }

@@ -295,6 +295,8 @@ const char* name_of(WarningKind kind) {
       return "even";
     case WarningKind::scale:
       return "scale";
+    case WarningKind::unread:
+      return "unread";
   }
   return "";
 }
@@ -317,6 +319,8 @@ const char* meaning_of(WarningKind kind) {
       return "an image without any detail to compare";
     case WarningKind::scale:
       return "sources that differ in pixel size";
+    case WarningKind::unread:
+      return "a file whose metadata cannot be read";
   }
   return "";
 }

@@ -61,6 +61,7 @@ enum class WarningKind {
   slide_image,  // a slide file that contains its label or overview image
   even,         // an image without any detail to compare
   scale,        // sources that differ in pixel size
+  unread,       // a file whose metadata cannot be read
 };
 // The name in JSON, for example "slide_image".
 const char* name_of(WarningKind kind);

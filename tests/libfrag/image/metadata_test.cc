@@ -64,6 +64,14 @@ TEST_CASE("the tags of a TIFF are read even if its pixels cannot be") {
   CHECK(metadata.owner == Names{"Artist"});
 }
 
+TEST_CASE("the XMP of a TIFF is read even if libvips cannot open the file") {
+  const std::string packet = "<dc:creator>Anna Meyer</dc:creator>";
+  const std::string file = std::string("II\x2a\0", 4) + number(8, 4) + number(1, 2) +
+                           entry(700, 1, static_cast<std::uint32_t>(packet.size()), 26) +
+                           number(0, 4) + packet;
+  CHECK(read_metadata(file).owner == Names{"XMP creator"});
+}
+
 TEST_CASE("a file truncated anywhere is read safely") {
   const std::string whole = tags("Anna Meyer");
   for (std::size_t size = 0; size < whole.size(); ++size) read_metadata(whole.substr(0, size));
