@@ -30,6 +30,7 @@ frag_script_test("frag cut converts vendor formats" TIER release
 frag_script_test("frag cut keeps a published split" SCRIPT frag/cut_formats_test.py ARGS sets)
 frag_script_test("frag cut resumes after an interruption" SCRIPT frag/cut_resume_test.sh)
 frag_script_test("frag check finds leaks" SANITIZED SCRIPT frag/check_test.sh)
+frag_script_test("frag says which checks it could not make" SCRIPT frag/third_outcome_test.py)
 frag_script_test("frag report writes one page that loads nothing" SANITIZED
   SCRIPT frag/report_test.py)
 frag_script_test("frag fetch and mirror resume and verify" SANITIZED SCRIPT frag/fetch_test.sh)

@@ -78,20 +78,20 @@ class TableFinder {
     return std::move(sources_);
   }
 
-  std::string note_on_splits(const std::vector<std::string>& files) const {
+  std::string note_on_splits(const std::vector<std::string>& files) {
     std::map<std::string, std::string> lists;  // by split
     for (const auto& [labels, file] : tables_among(files)) {
       const auto names_images = [](const TableColumn& one) { return one.images > 0; };
       if (!split_of_table(file).empty() && std::ranges::any_of(columns_of(file), names_images))
         lists.emplace(split_of_table(file), file);
     }
-    if (lists.size() < 2) return {};
+    if (lists.size() < 2) return note_on_unread("splits");
     return lists.begin()->second + " and " + lists.rbegin()->second +
            " seem to list the images of splits, but are not used, so all images are mixed; to keep "
            "them apart, move the images into folders such as train/ and test/";
   }
 
-  std::string note_on_groups(const std::vector<std::string>& files) const {
+  std::string note_on_groups(const std::vector<std::string>& files) {
     for (const auto& [labels, file] : tables_among(files)) {
       const std::vector<TableColumn> columns = columns_of(file);
       const auto paths = roles_of(columns).index_of(ColumnRole::path);
@@ -103,10 +103,15 @@ class TableFinder {
              ", which is not used; to keep the images of each together, give --groups " +
              shell_word((folder_ / file).string());
     }
-    return {};
+    return note_on_unread("groups");
   }
 
  private:
+  std::string note_on_unread(const std::string& what) const {
+    if (unread_.empty()) return {};
+    return "a table cannot be read, so any " + what + " in it are not used: " + unread_;
+  }
+
   // train.csv and test.csv are one table, if they are read alike. Each alone is then no rival.
   void join_splits(const std::string& stated) {
     const auto first = std::ranges::find_if(sources_, [](const LabelSource& one) {
@@ -172,7 +177,7 @@ class TableFinder {
     return tables;
   }
 
-  std::vector<TableColumn> columns_of(const std::string& file) const {
+  std::vector<TableColumn> columns_of(const std::string& file) {
     std::vector<TableColumn> columns;
     const auto rate = [](std::span<const std::string> cells) {
       return TableColumns(cells, {}).rating();
@@ -198,6 +203,8 @@ class TableFinder {
                  {.rate = rate, .may_lack_header = true}, take);
     } catch (const Error& error) {
       if (error.code() == Errc::interrupted) throw;
+      // Most texts are no tables at all.
+      if (lower_extension(file) != ".txt" || !split_of_table(file).empty()) unread_ = error.what();
       return {};
     }
     return columns;
@@ -299,6 +306,7 @@ class TableFinder {
   const bool all_links_;
   std::unordered_set<std::string> keys_;  // of the images' names
   std::vector<LabelSource> sources_;
+  std::string unread_;  // the error of the last table that could not be read
 };
 
 }  // namespace

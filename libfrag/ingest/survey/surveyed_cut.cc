@@ -148,6 +148,9 @@ void SurveyedCut::group_sources(const CutRequest& request, CutResult& result) co
   const Transcript repeated(Transcript::Mode::holds_back);  // the cut has read the same table
   const SourceGroups groups =
       survey_groups(folder, {request.groups, columns_of_sources(scan, sources), true, earlier_});
+  if (sources.size() > kMostCompared)
+    notes.push_back("only exact copies are recognised of " + count_of(sources.size(), "image") +
+                    ", because they are too many; frag check compares them all");
   for (const Notice& doubt : doubts_about(groups.hidden))
     notes.push_back(result.notices.add(doubt));
   if (groups.united == groups.given) return;

@@ -8,15 +8,19 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/folder.h"
+#include "libfrag/dataset/layout.h"
 
 namespace frag {
 
 std::string note_on_moved_splits(const std::filesystem::path& dataset, const Tables& tables) {
   std::optional<DatasetFolder> old;
   try {
-    old.emplace(dataset);
-  } catch (const Error&) {
-    return {};
+    old.emplace(dataset, EvenIfWithdrawn());
+  } catch (const Error& error) {
+    if (!is_dataset_folder(dataset)) return {};
+    return std::string("the earlier splits cannot be read (") + error.what() +
+           "), so images may have changed theirs; do not test a model of the replaced dataset on "
+           "this one";
   }
   std::map<std::string, std::string> by_name, by_pixels;
   for (const Source& row : old->catalog().sources()) {

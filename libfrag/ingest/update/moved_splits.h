@@ -10,7 +10,7 @@
 
 namespace frag {
 
-// Call before `tables` replace the dataset. Empty if no source moves, or if the dataset is damaged.
+// Call before `tables` replace the dataset. Empty if no source moves.
 std::string note_on_moved_splits(const std::filesystem::path& dataset, const Tables& tables);
 
 }  // namespace frag
