@@ -60,11 +60,12 @@ void note_beyond_reach(const std::vector<ImagePlace>& named, std::vector<std::st
                     join(paths, ", "));
   }
   notes.push_back(
-      "a copy loses these images at its next frag mirror; this command cannot reach "
-      "your own files and tables; backups; " +
+      "a copy loses these images at its next frag mirror. This command cannot reach your own "
+      "files; "
+      "tables, also those of our commands; backups; " +
       words_of_named_kinds() +
-      "; or what was moved, or written by other programs, other users or 0.6.0. "
-      "--place adds a result, a study or a site");
+      "; or what was moved, or written by other programs, other users or 0.6.0, unless you give "
+      "it with --place");
 }
 
 void print_withdrawn(const Withdrawal& withdrawal) {
@@ -83,6 +84,7 @@ std::string text_of_use(const ModelUse& use) {
   if (!use.unknown.empty())
     parts.push_back("may have seen " + count_of(use.unknown.size(), "source") + ", because " +
                     use.doubt);
+  if (parts.empty() && !use.doubt.empty()) parts.push_back("cannot tell, because " + use.doubt);
   return use.model.string() + ": " + (parts.empty() ? "has seen none of them" : join(parts, "; "));
 }
 
@@ -182,14 +184,15 @@ void run(const WithdrawArguments& arguments) {
           "--features " + root + " has no features; give the folder that fragtrain was given");
     given.push_back({PlaceKind::features, root});
   }
-  std::ranges::transform(arguments.places, std::back_inserter(given), place_at);
+  for (const std::string& folder : arguments.places)
+    std::ranges::move(places_at(folder), std::back_inserter(given));
   Cleared cleared;
   std::vector<std::string>& notes = cleared.notes;
   std::vector<std::string> remaining, unanswered;
   // Before the dataset changes, so that an interrupted command can be repeated.
   options.show = [&](const Withdrawal& known) {
     if (!arguments.json) print_withdrawn(known);
-    cleared = clear_places({known.marks, options.dataset, known.versions, given, options.dry_run});
+    cleared = clear_places({known.marks, options.dataset, given, options.dry_run});
     if (options.dry_run) {
       for (const KnownCopy& copy : known_copies(options.dataset))
         notes.push_back("it would delete " + describe(copy));
@@ -218,7 +221,7 @@ void run(const WithdrawArguments& arguments) {
     print_result(done, options, cleared.feature_files);
   }
   if (remaining.empty()) return;
-  throw Error(Errc::partial, join(remaining, "; ") +
+  throw Error(Errc::partial, join(remaining, ";\n") +
                                  "; once that is repaired, run: frag withdraw " +
                                  shell_word(options.dataset.string()));
 }

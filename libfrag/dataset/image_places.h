@@ -41,7 +41,7 @@ struct KindOfPlace {
   const char* words;  // for people, in the plural
 };
 
-// In the order of PlaceKind.
+// In the order of PlaceKind, in which a withdrawal goes through them.
 inline constexpr std::array<KindOfPlace, 11> kKindsOfPlaces{{
     {PlaceKind::sources, Reach::cache, "sources", "caches of sources"},
     {PlaceKind::features, Reach::cache, "features", "folders of features"},

@@ -229,6 +229,10 @@ std::set<std::string> recorded_origins(const fs::path& dataset) {
   return origins_of(dataset);
 }
 
+bool have_same_origin(const fs::path& dataset, const fs::path& other) {
+  return share_images(origins_of(dataset), origins_of(other));
+}
+
 Marks withdrawals_of_original(const fs::path& copy, const std::string& id) {
   Marks marks;
   for (RecordedWithdrawal& one : withdrawals_for(copy, id, {})) {

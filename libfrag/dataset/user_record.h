@@ -27,6 +27,9 @@ void change_user_record(const std::filesystem::path& dataset, const std::string&
 void record_origin(const std::filesystem::path& dataset, const std::filesystem::path& images);
 std::set<std::string> recorded_origins(const std::filesystem::path& dataset);
 
+// Whether both were cut from one folder, or from a folder and a part of it.
+bool have_same_origin(const std::filesystem::path& dataset, const std::filesystem::path& other);
+
 // `versions` are the ids of those that may hold the images. Errc::io.
 void record_withdrawal(const std::filesystem::path& dataset, const Marks& marks,
                        const std::vector<std::string>& versions);

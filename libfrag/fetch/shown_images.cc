@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A line is the JSON array [file, marks, image], and the last line about a file holds. Lines are
-// only appended or filled with spaces, so that a reader can go on where it has stopped.
+// A line is the JSON array [file, marks, image, bytes], and the last line about a file holds. Lines
+// are only appended or filled with spaces, so that a reader can go on where it has stopped.
 #include "libfrag/fetch/shown_images.h"
 
 #include <algorithm>
@@ -35,12 +35,12 @@ std::optional<std::pair<std::string, ShownImages::Entry>> entry_in(const std::st
                                                                    const fs::path& list) {
   if (trimmed(line).empty()) return std::nullopt;
   const Json json{{"line", parse_json(line, list.string())}};
-  const auto [file, marks, image] =
-      json_get<std::array<std::string, 3>>(json, "line", list.string());
+  const auto [file, marks, image, bytes] =
+      json_get<std::array<std::string, 4>>(json, "line", list.string());
   const fs::path name = file;
   if (name.is_absolute() || !name.has_filename() || std::ranges::count(name, "..") > 0)
     throw Error(Errc::bad_input, list.string() + " names a file outside its folder");
-  return std::pair(file, ShownImages::Entry{marks, image});
+  return std::pair(file, ShownImages::Entry{marks, image, bytes});
 }
 
 }  // namespace
@@ -67,15 +67,30 @@ std::optional<ShownImages::Entry> ShownImages::add(const std::string& file, cons
   const FileLock lock = lock_shown(list_);
   read_new_lines();
   const Entry own{trimmed(entry.marks).empty() ? kUnknownImage : entry.marks,
-                  printable(entry.image)};
+                  printable(entry.image), entry.bytes};
   const auto known = entries_.find(file);
   std::optional<Entry> before =
       known == entries_.end() ? std::nullopt : std::optional(known->second);
   if (before == own) return before;
+  if (before && has_changed(file, *before)) before.reset();
   FileWriter writer(list_, read_);
-  writer.write(json_text({file, own.marks, own.image}) + "\n");
+  writer.write(json_text({file, own.marks, own.image, own.bytes}) + "\n");
   writer.flush();
   return before;
+}
+
+void ShownImages::note_size(const std::string& file) {
+  if (list_.empty() || is_recorded_ != true) return;
+  read_new_lines();
+  if (!entries_.contains(file)) return;  // a withdrawal has come between
+  Entry entry = entries_.at(file);
+  entry.bytes = std::to_string(fs::file_size(folder_ / file));
+  add(file, entry);
+}
+
+bool ShownImages::has_changed(const std::string& file, const Entry& entry) const {
+  return !entry.bytes.empty() && fs::exists(folder_ / file) &&
+         std::to_string(fs::file_size(folder_ / file)) != entry.bytes;
 }
 
 ShownImages::Found ShownImages::find(const Marks& withdrawn) {
@@ -83,7 +98,7 @@ ShownImages::Found ShownImages::find(const Marks& withdrawn) {
   Found found;
   for (const auto& [file, entry] : entries_) {
     if (has_any_of(entry.marks, withdrawn)) {
-      found.withdrawn.push_back(file);
+      (has_changed(file, entry) ? found.changed : found.withdrawn).push_back(file);
     } else if (has_any_of(entry.marks, {kUnknownImage}) && fs::exists(folder_ / file)) {
       found.unknown.push_back(file);
     }

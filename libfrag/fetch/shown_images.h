@@ -30,6 +30,7 @@ class ShownImages {
   struct Entry {
     std::string marks;    // that would withdraw any of its images, separated by spaces
     std::string image{};  // its path, for people
+    std::string bytes{};  // of the file as it was written; empty if that is not known
 
     bool operator==(const Entry&) const = default;
   };
@@ -38,21 +39,26 @@ class ShownImages {
   const std::filesystem::path& folder() const { return folder_; }
 
   // Call it before the file of that name in the folder is written. It records the place, and
-  // returns the entry that the file had so far. Errc::io.
+  // returns the entry that the file had so far, unless the file has changed since. Errc::io.
   std::optional<Entry> add(const std::string& file, const Entry& entry);
+
+  // Call it after the file is written, if others may put another one in its place. Errc::io.
+  void note_size(const std::string& file);
 
   struct Found {
     std::vector<std::string> withdrawn;  // files that show such an image
+    std::vector<std::string> changed;    // files that did so, but now have another size
     std::vector<std::string> unknown;    // files that exist, and may show any
   };
   // Errc::io; Errc::bad_input if the list is damaged.
   Found find(const Marks& withdrawn);
 
-  // Deletes those files, and their names from the list. Errors as find().
+  // Deletes the files that show them, and all their names from the list. Errors as find().
   void erase(const Marks& withdrawn);
 
  private:
   void read_new_lines();
+  bool has_changed(const std::string& file, const Entry& entry) const;
 
   const PlaceKind kind_;
   const std::filesystem::path folder_, list_;

@@ -47,7 +47,7 @@ bool refuses_credentials(const Error& error, const std::string& url, const std::
 std::exception_ptr refusal_of(const std::string& url, const Error& error) {
   return std::make_exception_ptr(
       Error(Errc::refused, "withdrawals cannot be checked at " + http::shown_url(url) + " (" +
-                               error.what() + "); give the right token for it, or leave it out"));
+                               error.what() + "); give the right token for it"));
 }
 
 }  // namespace
@@ -71,7 +71,7 @@ struct WithdrawalCheck::Impl {
     const std::vector<std::string> newest = newest_versions(downloader, url, id);
     const std::string version = "dataset " + id.substr(0, 12), at = http::shown_url(url);
     constexpr const char* kWayOut =
-        "; update any copy among the mirrors with frag mirror, and start again";
+        "; name only that mirror, or update the copies among the others with frag mirror";
     Marks all;
     bool has_ended = false;
     for (const std::string& dataset_json : newest) {

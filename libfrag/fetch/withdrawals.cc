@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/file_cache.h"
@@ -15,6 +16,7 @@
 #include "libfrag/dataset/features/encoder_folder.h"
 #include "libfrag/dataset/features/withdrawn_features.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/user_record.h"
 #include "libfrag/dataset/versions.h"
 #include "libfrag/dataset/withdrawn.h"
 #include "libfrag/fetch/kept_results.h"
@@ -33,31 +35,39 @@ constexpr const char *kDatasetInFolder = "dataset.frag", *kRecipeOfSite = "job-r
 
 constexpr const char* kLossOfStudy =
     "this study has lost images through a withdrawal, and with them its report, its figure and its "
-    "page of points. Its tables still count them; run fragtrain study again";
+    "page of points. Its tables and plots still include them; run the study again";
 
-// The rows of those images give way to their number, which a study tells. Returns whether there
-// are any.
-bool remove_rows_of_result(const fs::path& record, const Marks& marks, bool dry_run) {
-  Json json = parse_json(read_file(record), record.string());
-  if (!json.contains("images")) return false;  // it is unfinished
+struct RowsOfResult {
+  std::size_t withdrawn = 0;
+  bool has_unmarked = false;
+};
+
+// The rows of those images give way to their number, which a study tells.
+RowsOfResult remove_rows_of_result(const fs::path& record, const Marks& marks, bool dry_run) {
+  const std::string what = record;
+  Json json = fs::exists(record) ? parse_json(read_file(record), what) : Json();
+  if (!json.contains("images")) return {};  // it is unfinished
+  RowsOfResult found;
   Json rows = Json::array();
-  auto warnings = json_get<std::vector<std::string>>(json, "warnings", record.string());
+  auto warnings = json_get<std::vector<std::string>>(json, "warnings", what);
   for (const Json& row : json["images"]) {
-    if (has_any_of(json_get_or<std::string>(row, "marks", "", record.string()), marks)) {
-      const auto name = json_get<std::string>(row, "image", record.string());
-      std::erase_if(warnings, [&](const auto& one) { return one.find(name) != std::string::npos; });
-    } else {
+    found.has_unmarked = found.has_unmarked || (row.contains("key") && !row.contains("marks"));
+    if (!has_any_of(json_get_or<std::string>(row, "marks", "", what), marks)) {
       rows.push_back(row);
+      continue;
+    }
+    ++found.withdrawn;
+    const auto name = json_get<std::string>(row, "image", what);
+    std::erase_if(warnings, [&](const std::string& one) { return one.starts_with(name + ": "); });
+    for (std::string& one : warnings) {
+      if (one.starts_with(name + " and ")) one.replace(0, name.size(), "a withdrawn image");
     }
   }
-  const std::size_t lost = json["images"].size() - rows.size();
-  if (lost == 0 || dry_run) return lost > 0;
-  json.update(
-      {{"images", rows},
-       {"warnings", warnings},
-       {"withdrawn", json_get_or<std::size_t>(json, "withdrawn", 0, record.string()) + lost}});
+  if (found.withdrawn == 0 || dry_run) return found;
+  const auto before = json_get_or<std::size_t>(json, "withdrawn", 0, what);
+  json.update({{"images", rows}, {"warnings", warnings}, {"withdrawn", before + found.withdrawn}});
   write_file_atomic(record, json_text(json) + "\n");
-  return true;
+  return found;
 }
 
 void tell_loss_in_study(const fs::path& record) {
@@ -81,6 +91,8 @@ class Sweeper {
     places.push_back({PlaceKind::features, usual_features_folder()});
     for (const KindOfPlace& kind : kKindsOfPlaces) {
       if (is_reader_ && kind.reach != Reach::cache) continue;
+      if (kind.kind == PlaceKind::dataset && !clearing_.dataset.empty())
+        places.push_back({kind.kind, clearing_.dataset});
       attempt(std::string("your ") + kind.words,
               [&] { std::ranges::move(recorded_places(kind.kind), std::back_inserter(places)); });
     }
@@ -91,34 +103,45 @@ class Sweeper {
       if (unknown || seen.emplace(place.kind, real).second)
         attempt(place.path.string(), [&] { visit(place); });
     }
+    if (!gone_.empty()) {
+      done_.notes.push_back(
+          "these places are no longer there: " + one_line(join(gone_, ", "), 400) +
+          "; if you have moved one, clear it yourself, or give it with --place");
+    }
     return std::move(done_);
   }
 
  private:
+  // What has failed is not told as deleted.
   template <class Work>
   void attempt(const std::string& what, const Work& work) {
+    const std::size_t notes = done_.notes.size();
     try {
-      work();
+      return work();
     } catch (const Error& error) {
       if (error.code() == Errc::interrupted) throw;
-      done_.problems.push_back("withdrawn images may remain in " + what + ": " + error.what());
+      fail(what, error.what());
     } catch (const fs::filesystem_error& error) {
-      done_.problems.push_back("withdrawn images may remain in " + what + ": " +
-                               error.path1().string() + ": " + error.code().message());
+      fail(what, error.path1().string() + ": " + error.code().message());
     }
+    done_.notes.resize(notes);
+  }
+
+  void fail(const std::string& what, const std::string& why) {
+    done_.problems.push_back("withdrawn images may remain in " + what + ": " + why);
   }
 
   void visit(const ImagePlace& place) {
-    const bool is_named = about(place.kind).reach == Reach::named;
-    if (place.is_away()) {
-      if (is_named && is_of_versions(place)) done_.named.push_back(place);
-      if (is_named || is_reader_) return;
-      throw Error(Errc::io, "it is away with " + place.mount_point.string() +
-                                "; if that is for good, delete " +
-                                record_of_place(place.kind, place.path).string());
-    }
     const fs::path& path = place.path;
-    if (!fs::exists(path) && !(is_named && fs::exists(path.string() + kUnfinished))) {
+    const Reach reach = about(place.kind).reach;
+    if (place.is_away() && reach != Reach::named) {
+      if (is_reader_) return;
+      return fail(path, "it is away with " + place.mount_point.string() +
+                            "; if that is for good, delete " +
+                            record_of_place(place.kind, path).string());
+    }
+    if (!place.is_away() && !fs::exists(path) && !fs::exists(path.string() + kUnfinished)) {
+      if (reach == Reach::cleared) gone_.push_back(path);
       if (!is_reader_ && !clearing_.dry_run) forget_place(place.kind, path);
       return;
     }
@@ -137,29 +160,42 @@ class Sweeper {
       case PlaceKind::site:
         return clear_site(path);
       case PlaceKind::dataset:
-        if (!of_sites_.contains(path) && holds_them(path)) done_.named.push_back(place);
-        return;
+        return look_at_dataset(place);
       case PlaceKind::model:
       case PlaceKind::exports:
       case PlaceKind::pictures:
-        if (is_of_versions(place) ||
-            (fs::exists(path / kDatasetInFolder) && holds_them(path / kDatasetInFolder)))
-          done_.named.push_back(place);
+        if (!clean_versions_.contains(place.version)) done_.named.push_back(place);
     }
   }
 
-  bool is_of_versions(const ImagePlace& place) const {
-    return place.version.empty() || std::ranges::count(clearing_.versions, place.version) > 0;
+  bool is_own(const fs::path& dataset) const {
+    std::error_code absent;
+    return fs::equivalent(dataset, clearing_.dataset, absent);
   }
 
-  // An unfinished dataset has no table, so it may hold any image.
+  // A dataset without a table may hold any image, and a stripped one other pixels of the same
+  // files.
   bool holds_them(const fs::path& dataset) const {
-    std::error_code absent;
-    if (fs::equivalent(dataset, clearing_.dataset, absent)) return false;
-    std::vector<fs::path> versions = kept_version_folders(dataset);
-    versions.push_back(dataset);
-    return std::ranges::any_of(
-        versions, [&](const fs::path& one) { return may_hold_withdrawn(one, marks_); });
+    return may_hold_withdrawn(dataset, marks_) ||
+           (!is_own(dataset) && !clearing_.dataset.empty() &&
+            have_same_origin(dataset, clearing_.dataset) &&
+            json_get_or(parse_json(read_file(dataset / kDatasetFile), kDatasetFile), "stripped",
+                        false, kDatasetFile));
+  }
+
+  void look_at_dataset(const ImagePlace& place) {
+    const fs::path& path = place.path;
+    const bool holds = holds_them(path);
+    const bool held = std::ranges::any_of(kept_version_folders(path), [&](const fs::path& one) {
+      return may_hold_withdrawn(one, marks_);
+    });
+    if ((holds || held) && !is_own(path) && !of_sites_.contains(path)) done_.named.push_back(place);
+    if (holds) return;
+    const std::string dataset_json = read_file(path / kDatasetFile);
+    const History history = history_of(dataset_json);
+    clean_versions_.insert(sha256_hex(dataset_json));
+    if (!held && history.withdrawn.empty())
+      clean_versions_.insert(history.ancestors.begin(), history.ancestors.end());
   }
 
   // Returns false in a dry run.
@@ -199,39 +235,45 @@ class Sweeper {
   // The list changes last, so that an interrupted command can be repeated.
   void clear_listed(const ImagePlace& place) {
     const fs::path& path = place.path;
-    const bool is_study = place.kind == PlaceKind::study;
+    const bool is_study = place.kind == PlaceKind::study,
+               is_result = place.kind == PlaceKind::result;
     ShownImages shown(place.kind, path);
     const ShownImages::Found found = shown.find(marks_);
-    const bool has_rows = place.kind == PlaceKind::result && fs::exists(path / kRecordOfResult) &&
-                          remove_rows_of_result(path / kRecordOfResult, marks_, clearing_.dry_run);
-    if (has_rows || !found.withdrawn.empty()) {
-      const std::string what = place.kind == PlaceKind::maps
-                                   ? count_of(found.withdrawn.size(), "file") + " of them in "
-                               : is_study ? "the report and the pictures of the study "
-                                          : "their measurements and pictures in ";
-      if (!announce(what + path.string() + (is_study ? "; run it again" : ""))) return;
-      if (is_study) tell_loss_in_study(path / kRecordOfStudy);
+    const RowsOfResult rows =
+        is_result ? remove_rows_of_result(path / kRecordOfResult, marks_, clearing_.dry_run)
+                  : RowsOfResult();
+    const bool has_no_list = (is_study || is_result) && !fs::exists(path / kShownImages) &&
+                             fs::exists(path / (is_study ? kPageOfStudy : kMapsOfResult));
+    if (has_no_list || rows.has_unmarked || !found.unknown.empty())
+      fail(path,
+           "it does not say whose images it has, like every folder of 0.6.0; delete it, or make it "
+           "again without them");
+    for (const std::string& file : found.changed)
+      fail(path / file, "it has changed since it was written for one of them; look at it yourself");
+    const bool loses = rows.withdrawn > 0 || !found.withdrawn.empty();
+    if (loses) {
+      announce(is_study ? "the report, the figure and the page of points of the study " +
+                              path.string() + "; run it again"
+               : is_result ? "their measurements and pictures in " + path.string()
+                           : "their maps and outlines in " + path.string() + " (" +
+                                 count_of(found.withdrawn.size(), "file") + ")");
     }
-    if (!clearing_.dry_run) shown.erase(marks_);
-    if (is_study && !found.withdrawn.empty() && !fs::exists(path / kPageOfStudy)) {
+    if (clearing_.dry_run) return;
+    if (is_study && loses) tell_loss_in_study(path / kRecordOfStudy);
+    shown.erase(marks_);
+    if (is_study && loses && !fs::exists(path / kPageOfStudy)) {
       write_file_atomic(
           path / kPageOfStudy,
           std::string("<!doctype html>\n<title>Outdated study</title>\n<p>Warning: ") +
               kLossOfStudy + ".</p>\n");
     }
-    const bool has_no_list = place.kind != PlaceKind::maps && !fs::exists(path / kShownImages) &&
-                             fs::exists(path / (is_study ? "figure.png" : kMapsOfResult));
-    if (has_no_list || !found.unknown.empty())
-      throw Error(Errc::bad_input,
-                  "it does not say whose images it shows, as no folder of 0.6.0 does; delete it, "
-                  "or write it again without the withdrawn images");
   }
 
   // The site cuts its images again for the next job. Without its recipe, it has cut none.
   void clear_site(const fs::path& folder) {
     if (!fs::exists(folder / kRecipeOfSite)) return;
     const fs::path dataset = *of_sites_.insert(folder / kDatasetInFolder).first;
-    if (!fs::exists(dataset) || !holds_them(dataset) ||
+    if (!fs::exists(dataset) || is_own(dataset) || !holds_them(dataset) ||
         !announce("the dataset of the site " + folder.string() +
                   ", which declines the rest of its job"))
       return;
@@ -245,7 +287,9 @@ class Sweeper {
   const Clearing& clearing_;
   const Marks& marks_;
   const bool is_reader_;
-  std::set<fs::path> of_sites_;  // datasets, which a dry run must not name as remaining
+  std::set<fs::path> of_sites_;           // datasets, which a dry run must not name as remaining
+  std::set<std::string> clean_versions_;  // ids; the kinds that need them come after the datasets
+  std::vector<std::string> gone_;
   Cleared done_;
 };
 
@@ -264,15 +308,26 @@ void forget_in_caches(const Marks& marks) {
   for (const std::string& problem : done.problems) tell_warning(problem);
 }
 
-ImagePlace place_at(const fs::path& folder) {
-  if (fs::exists(folder / kRecordOfResult)) return {PlaceKind::result, folder};
-  if (fs::exists(folder / kRecordOfStudy)) return {PlaceKind::study, folder};
-  if (fs::exists(folder / kRecipeOfSite)) return {PlaceKind::site, folder};
-  if (!KeptResults(folder).files().empty()) return {PlaceKind::parts, (folder / "").parent_path()};
-  if (!EncoderFolder::all_in(folder).empty()) return {PlaceKind::features, folder};
-  throw Error(Errc::usage, folder.string() +
-                               " is no result, study, stopped prediction, site or folder of "
-                               "features; delete the images there yourself");
+std::vector<ImagePlace> places_at(const fs::path& folder) {
+  std::vector<ImagePlace> places;
+  if (fs::exists(folder / kRecordOfResult)) places.push_back({PlaceKind::result, folder});
+  if (fs::exists(folder / kRecordOfStudy)) places.push_back({PlaceKind::study, folder});
+  if (fs::exists(folder / kRecipeOfSite)) places.push_back({PlaceKind::site, folder});
+  if (!EncoderFolder::all_in(folder).empty()) places.push_back({PlaceKind::features, folder});
+  if (!KeptResults(folder).files().empty())
+    places.push_back({PlaceKind::parts, (folder / "").parent_path()});
+  if (places.empty()) {
+    throw Error(Errc::usage,
+                "nothing was withdrawn, because " + folder.string() +
+                    (fs::exists(folder)
+                         ? " is no result, study, stopped prediction, site or folder of features; "
+                           "leave it out, and delete the images there yourself"
+                         : " does not exist; check its name"));
+  }
+  for (const fs::path& inner : entries_of(folder)) {
+    if (inner.extension() == ".partial") places.push_back({PlaceKind::parts, inner});
+  }
+  return places;
 }
 
 Cleared clear_places(const Clearing& clearing) {

@@ -23,14 +23,14 @@ void forget_withdrawn_sources(const Marks& marks, const FileCache& cache);
 // For readers of mirrors: deletes them from all caches, and warns of those that fail.
 void forget_in_caches(const Marks& marks);
 
-// What a folder is, by its files. Errc::usage if it is none that a withdrawal can clear.
-ImagePlace place_at(const std::filesystem::path& folder);
+// What a folder is, by its files, and the stopped predictions in it. Errc::usage if it is none that
+// a withdrawal can clear.
+std::vector<ImagePlace> places_at(const std::filesystem::path& folder);
 
 struct Clearing {
   Marks marks;
-  std::filesystem::path dataset{};      // which loses them itself
-  std::vector<std::string> versions{};  // the ids of its versions that may hold them
-  std::vector<ImagePlace> given{};      // besides the usual and the recorded ones
+  std::filesystem::path dataset{};  // which loses them itself
+  std::vector<ImagePlace> given{};  // besides the usual and the recorded ones
   bool dry_run = false;
 };
 

@@ -147,7 +147,10 @@ bool deserves_mark(const fs::path& path, bool is_part) {
 }
 
 // Of a file that cannot be read: it was deleted if a folder that is there lacks it.
-bool may_return(fs::path path) {
+bool may_return(const Project& project, fs::path path) {
+  for (const fs::path& folder : project.terms().folders) {
+    if (is_within(path, folder) && is_away(folder)) return true;
+  }
   for (std::error_code away; !fs::exists(path, away) && path.has_relative_path();)
     path = path.parent_path();
   return is_away(path);
@@ -388,7 +391,7 @@ std::uint64_t complete_traces(Project& project, const NamedFiles& named, Traces&
   std::vector<fs::path> back;
   std::erase_if(originals, [&](const fs::path& path) {
     if (!traces.marks.contains(mark_of_link(project, path))) return false;  // another withdrawal's
-    if (!can_open(path)) return ++unread, !may_return(path);
+    if (!can_open(path)) return ++unread, !may_return(project, path);
     for (const fs::path& part : other_files_of(back.emplace_back(path))) parts.insert(part);
     return true;
   });

@@ -3,10 +3,13 @@
 
 #include <algorithm>
 
+#include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
+#include "libfrag/base/file.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/recipe/asked_recipe.h"
-#include "libfrag/dataset/user_record.h"
+#include "libfrag/fetch/withdrawals.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "trainer/model/predict/open_pictures.h"
 #include "trainer/model/predict/predictor.h"
@@ -73,6 +76,22 @@ std::uint64_t bytes_of_origin(const PictureOrigin& origin) {
   return bytes;
 }
 
+std::string marks_of_files(const PictureOrigin& origin) {
+  std::string marks;
+  for (const std::filesystem::path& file : origin.files) {
+    if (std::error_code gone; !is_regular_file(file, gone) || !may_read(file)) continue;
+    const FileReader reader(file);
+    marks += " " + withdrawal_mark(sha256_of(reader, 0, reader.size()));
+  }
+  return marks;
+}
+
+Notice withdrawn_notice() {
+  return {kWithdrawnImages,
+          "it was withdrawn from one of your datasets",
+          {"delete the file, or take it back with frag update --admit"}};
+}
+
 }  // namespace
 
 // Images are read by the code of `cut`, whose remedies are keys of a recipe.
@@ -95,12 +114,8 @@ PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
     : side_by_side_(card.target == Target::pixel || !card.views.empty()),
       has_region_(!options.region.empty()),
       region_(options.region),
-      withdrawn_elsewhere_(all_recorded_withdrawals()) {
-  std::set<std::filesystem::path> folders;
-  for (const std::filesystem::path place : input.places)
-    folders.insert(is_directory(place) ? place : absolute(place).parent_path());
-  for (const std::filesystem::path& folder : folders)
-    withdrawn_.merge(recorded_withdrawals(folder, "", folder));
+      copies_images_(!options.map_folder.empty() || !options.outline_folder.empty() ||
+                     !options.result_folder.empty() || !options.points_table.empty()) {
   const bool of_pixels = card.target == Target::pixel;
   PictureRules rules = rules_of(card);
   rules.angles = options.angles;
@@ -133,6 +148,13 @@ PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
   warn_of_options_for_other_input(input, options);
 }
 
+void PredictReader::heed_withdrawals() const {
+  const Marks now = all_recorded_withdrawals();
+  if (now == withdrawn_ || !has_any_of(marks_, now)) return;
+  for (const std::string& problem : clear_places({now}).problems) tell_warning(problem);
+  throw Withdrawn("images were withdrawn while this command ran; start it again");
+}
+
 std::size_t PredictReader::files() const {
   std::size_t all = 0;
   for (const auto& source : sources_) all += source->size();
@@ -155,19 +177,25 @@ void PredictReader::read(KeptWork* kept, const Calls& calls) const {
                                  const Leave& left_out) -> std::function<void()> {
     const std::size_t number = next++;
     const PictureOrigin origin =
-        kept != nullptr || has_region_ ? source.origin(i) : PictureOrigin();
+        kept != nullptr || has_region_ || !withdrawn_.empty() ? source.origin(i) : PictureOrigin();
     if (calls.wants && !calls.wants(number, bytes_of_origin(origin))) return {};
     const KeptWork::File file =
-        kept != nullptr ? kept->identify(origin, region_.file_for(origin)) : KeptWork::File();
+        kept != nullptr ? kept->identify(origin, region_.file_for(origin))
+                        : KeptWork::File{"", withdrawn_.empty() ? "" : marks_of_files(origin)};
     const auto read_now = [this, &source, i, number, origin, file](const Visit& take,
                                                                    const Leave& leave) {
       const auto complete = [&](Picture picture) {
         picture.file = number;
         picture.file_key = file.key;
         picture.marks += " " + file.marks;
-        if (has_any_of(picture.marks, withdrawn_)) return leave(picture.name, "it was withdrawn");
-        if (has_any_of(picture.marks, withdrawn_elsewhere_))
-          picture.remarks.push_back({"it was withdrawn from one of your datasets", true});
+        if (!has_any_of(picture.marks, withdrawn_)) {
+          const std::lock_guard lock(mutex_);
+          marks_ += picture.marks + " ";
+        } else if (copies_images_) {
+          return leave(picture.name, withdrawn_notice());
+        } else {
+          picture.remarks.push_back({withdrawn_notice(), true});
+        }
         try {
           region_.apply(origin, picture);
         } catch (const Error& error) {
@@ -182,6 +210,8 @@ void PredictReader::read(KeptWork* kept, const Calls& calls) const {
       read_now(visit, left_out);
       return {};
     }
+    if (const std::lock_guard lock(mutex_); !has_any_of(file.marks, withdrawn_))
+      marks_ += file.marks + " ";
     return [&calls, read_now, key = file.key, name = origin.name] {
       if (!calls.take_kept(key, name))
         read_now([&](const Picture& one) { calls.take({&one, 1}); }, calls.left_out);

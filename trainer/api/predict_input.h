@@ -5,12 +5,13 @@
 
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <set>
 #include <span>
 #include <string>
 #include <vector>
 
-#include "libfrag/dataset/withdrawal_marks.h"
+#include "libfrag/dataset/user_record.h"
 #include "trainer/api/kept_work.h"
 #include "trainer/model/predict/read_ahead.h"
 #include "trainer/model/predict/region.h"
@@ -26,6 +27,9 @@ struct PredictInput {
 
 // The same reason, with a remedy that a prediction has.
 Notice for_prediction(Notice reason);
+
+// The kind of the notice with which a withdrawn image is left out.
+inline constexpr const char* kWithdrawnImages = "withdrawn_images";
 
 class PredictReader {
  public:
@@ -47,11 +51,17 @@ class PredictReader {
   // As read_ahead(). `kept` may be null.
   void read(KeptWork* kept, const Calls& calls) const;
 
+  // If an image that it has read was withdrawn meanwhile, this withdraws it again from what was
+  // written since, and throws Withdrawn.
+  void heed_withdrawals() const;
+
  private:
   const bool side_by_side_, has_region_;
   const RegionRule region_;
-  Marks withdrawn_;  // from datasets of the same folders
-  const Marks withdrawn_elsewhere_;
+  const bool copies_images_;  // into maps, a result or a page of points
+  const Marks withdrawn_ = all_recorded_withdrawals();
+  mutable std::mutex mutex_;   // guards marks_
+  mutable std::string marks_;  // of the images so far, unless they were withdrawn before
   std::set<std::string> fields_;
   std::vector<std::unique_ptr<PictureSource>> sources_;
 };

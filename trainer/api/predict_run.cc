@@ -107,6 +107,7 @@ Json PredictRun::compute_rest(const PredictReader& reader) {
                  .file_done = [&] { progress.end_file(); },
                  .take_kept = std::bind_front(&PredictRun::take_kept, this)});
   }
+  reader.heed_withdrawals();
   remark_on_verdict();
   Json more = finish();
   if (table_) {
@@ -135,6 +136,7 @@ Predictions PredictRun::run() {
       more = compute_rest(reader);
     } else {
       compute_share(reader);
+      reader.heed_withdrawals();
     }
   } catch (const Error& error) {
     if (error.code() != Errc::interrupted || !resumes) throw;
@@ -196,6 +198,10 @@ bool PredictRun::take_kept(const std::string& file_key, const std::string& name)
 
 void PredictRun::count(ImageOutcome outcome) {
   for (const PictureRemark& remark : outcome.remarks) remarks_.add(outcome.prediction.name, remark);
+  if (!measured_.folder.empty() && card_.views.per_group) {
+    const Json image = parse_json(outcome.more.blobs.at("measured"), "a kept result");
+    marks_of_groups_[outcome.prediction.group] += image.value("marks", "") + " ";
+  }
   add(std::move(outcome));
 }
 
@@ -254,7 +260,11 @@ void PredictRun::remark_on_verdict() const {
 void PredictRun::leave_out(const std::string& name, const Notice& reason) {
   const Notice found = for_prediction(reason);
   result_.left_out.push_back({name, found.text()});
-  measured_.images.push_back({name, found.text()});
+  if (found.kind == kWithdrawnImages) {
+    ++measured_.withdrawn;
+  } else {
+    measured_.images.push_back({name, found.text()});
+  }
   tell_left_out(name, found);
 }
 
@@ -265,6 +275,7 @@ void PredictRun::keep_for_study(const ImageOutcome& outcome) {
       card_.views.per_group
           ? MeasuredImage{.name = made.name, .key = xxh3_128_hex(outcome.line)}
           : measured_image_from_json(parse_json(outcome.more.blobs.at("measured"), what), what));
+  if (card_.views.per_group) image.marks = trimmed(marks_of_groups_[made.group]);
   image.label = made.label;
   image.unfamiliar = made.unfamiliar;
 }

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -113,6 +114,7 @@ class PredictRun {
   std::optional<FileWriter> partial_table_;
   std::optional<PictureFiles> files_;
   MeasuredResult measured_{options_.result_folder};
+  std::map<std::string, std::string> marks_of_groups_;
   Predictions result_;
   Json rows_ = Json::array();
 };

@@ -8,6 +8,7 @@
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/image_places.h"
 #include "trainer/commands/commands.h"
 #include "trainer/nn/compute.h"
 
@@ -31,6 +32,7 @@ void run(const ProbeArguments& arguments) {
   const Probe fitted = probe(arguments.request, *access);
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
   access->withdrawals().conclude();
+  record_place(PlaceKind::model, arguments.output, access->catalog().id());
   write_file_atomic(arguments.output, fitted.network.weights());
   for (const std::string& note : access->notes()) tell_status(note);
   std::printf("%s: last layer fitted to %s in %s\n", fitted.network.card().model.c_str(),

@@ -10,6 +10,7 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/dataset/withdrawal_marks.h"
 #include "trainer/data/input_match.h"
 #include "trainer/evaluation/metrics/calibration.h"
@@ -284,6 +285,7 @@ void Fit::begin_folder() {
   if (kept_) return;
   if (task_.config().existing == Existing::overwrite && task_.plan().training.fold.value_or(0) == 0)
     remove_run(task_.config().run);
+  record_place(PlaceKind::model, task_.config().run, task_.access().catalog().id());
   folder_.begin(task_.module());
   // For all folds together: a single fold cannot be repeated alone.
   RunFolder(task_.config().run, Existing::overwrite).save_config(task_.toml());

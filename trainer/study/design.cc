@@ -10,6 +10,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/dataset/user_record.h"
 #include "trainer/evaluation/verdict/findings.h"
 #include "trainer/study/assignment.h"
 
@@ -44,6 +45,11 @@ void join_results(Study& study) {
   StudyOptions& options = study.options;
   for (const std::string& folder : options.results) study.results.push_back(read_result(folder));
   name_results(options);
+  const Marks withdrawn = all_recorded_withdrawals();  // a result may be a copy, or restored
+  for (MeasuredResult& one : study.results) {
+    one.withdrawn += std::erase_if(
+        one.images, [&](const MeasuredImage& image) { return has_any_of(image.marks, withdrawn); });
+  }
   const MeasuredResult& first = study.model();
   for (std::size_t i = 0; i < study.results.size(); ++i) {
     const MeasuredResult& one = study.results[i];

@@ -41,10 +41,8 @@ Json write_study(const Study& study, const Transcript& told, std::size_t lines_o
     write_file_atomic(folder / name, bytes);
     files.push_back(name);
   };
-  if (const std::string marks = study.marks(); !trimmed(marks).empty()) {
-    ShownImages shown(PlaceKind::study, folder);
-    for (const char* name : {"figure.png", "report.html"}) shown.add(name, {marks});
-  }
+  ShownImages shown(PlaceKind::study, folder);
+  for (const char* name : {"figure.png", "report.html"}) shown.add(name, {study.marks()});
   std::vector<CsvSheet> sheets = sheets_of_study(json);
   for (const CsvSheet& sheet : sheets) write(sheet.name + ".csv", sheet.csv);
   if (lines_of_regions > 0) {

@@ -35,7 +35,7 @@ std::string Study::marks() const {
     for (const Specimen& specimen : condition.specimens) {
       for (const StudyImage& image : specimen.members) {
         if (!image.left_out.empty()) continue;
-        all += (image.marks.empty() && has_maps() ? kUnknownImage : image.marks) + " ";
+        all += (image.marks.empty() ? kUnknownImage : image.marks) + " ";
       }
     }
   }

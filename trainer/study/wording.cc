@@ -103,7 +103,7 @@ class StudyMethods {
     if (all.left_out > 0) say("A further " + was(all.left_out) + " left out.");
     std::size_t withdrawn = 0;
     for (const MeasuredResult& result : study_.results) withdrawn += result.withdrawn;
-    if (withdrawn > 0) say("A further " + was(withdrawn) + " withdrawn after the measurement.");
+    if (withdrawn > 0) say("A further " + was(withdrawn) + " withdrawn, and so not evaluated.");
     if (study_.options.paired) say("The same specimens were measured in every condition.");
     if (const std::vector<double> sizes = study_.pixel_sizes(); sizes.front() > 0) {
       const std::string least = shown_number(sizes.front()), most = shown_number(sizes.back());

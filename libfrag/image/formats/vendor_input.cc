@@ -122,24 +122,30 @@ fs::path mrc_with_stated_sign(const fs::path& file, const fs::path& folder) {
 
 }  // namespace
 
+// Listing the folder for each of its files would take quadratic time.
 std::vector<fs::path> companions_of_vendor_file(const fs::path& file) {
-  const std::string extension = lower_extension(file.string()), stem = file.stem();
-  const std::optional<CziPart> own = extension == ".czi" ? czi_part_of(file) : std::nullopt;
-  if (!own && extension != ".lif" && extension != ".oir") return {};
-  const auto belongs = [&](const fs::path& path) {
-    const std::string name = path.filename();
-    if (extension == ".lif") return path.stem() == stem && lower_extension(name) == ".lifext";
-    if (extension == ".oir")
-      return name.starts_with(stem + "_") && name.size() > stem.size() + 1 &&
-             name.find_first_not_of("0123456789", stem.size() + 1) == std::string::npos;
-    if (czi_family_of(path) != czi_family_of(file)) return false;
-    const std::optional<CziPart> other = czi_part_of(path);
-    return own && other && other->image == own->image && other->number != own->number;
-  };
+  const std::string extension = lower_extension(file.string());
   std::vector<fs::path> files;
+  const auto add = [&](const std::string& ending) {
+    const fs::path path = file.parent_path() / (file.stem().string() + ending);
+    if (!fs::exists(path)) return false;
+    files.push_back(path);
+    return true;
+  };
+  if (extension == ".lif") add(".lifext");
+  for (int number = 100'001; extension == ".oir" && add("_" + std::to_string(number).substr(1));)
+    ++number;
+  const std::optional<CziPart> own = extension == ".czi" ? czi_part_of(file) : std::nullopt;
+  if (!own) return files;
+  const std::string family = czi_family_of(file), ending = "(1)" + file.extension().string();
+  if (family == file.stem() && !add(ending) && !add(" " + ending)) return files;
+  files.clear();
   for (const fs::directory_entry& entry : fs::directory_iterator(
            fs::absolute(file).parent_path(), fs::directory_options::skip_permission_denied)) {
-    if (belongs(entry.path())) files.push_back(file.parent_path() / entry.path().filename());
+    if (czi_family_of(entry.path()) != family) continue;
+    const std::optional<CziPart> other = czi_part_of(entry.path());
+    if (other && other->image == own->image && other->number != own->number)
+      files.push_back(file.parent_path() / entry.path().filename());
   }
   return files;
 }

@@ -207,7 +207,7 @@ void NamedForWithdrawal::require_found() const {
         if (names == &groups_)
           text += "; names of --groups are not stored, so give its files with --image";
       }
-      throw Error(Errc::not_found, text);
+      throw Error(Errc::not_found, text + ". To repeat earlier withdrawals, give no name");
     }
   }
 }

@@ -14,6 +14,7 @@
 #include "libfrag/dataset/provenance/model_record.h"
 #include "libfrag/dataset/user_record.h"
 #include "libfrag/dataset/withdrawn.h"
+#include "libfrag/ingest/cut/examine.h"
 #include "libfrag/ingest/cut/existing.h"
 #include "libfrag/ingest/cut/staging.h"
 #include "libfrag/ingest/cut/table_builder.h"
@@ -56,8 +57,6 @@ class Withdrawer {
                       " so far; name what to withdraw with --group NAME or --image NAME");
     }
     const std::map<std::string, std::string> originals = marks_of_originals();
-    result_.versions = history_of(old_.dataset_json()).ancestors;
-    result_.versions.insert(result_.versions.end(), result_.ended.begin(), result_.ended.end());
     if (!options_.dry_run) keep_record(originals);
     for (const auto& original : originals) result_.marks.insert(original.second);
     result_.marks.merge(all_recorded_withdrawals(options_.dataset));
@@ -93,8 +92,10 @@ class Withdrawer {
     for (const fs::path& images : {options_.folder, fs::path(old_.catalog().in_place())}) {
       if (!images.empty()) record_origin(options_.dataset, images);
     }
+    std::vector<std::string> versions = history_of(old_.dataset_json()).ancestors;
+    versions.insert(versions.end(), result_.ended.begin(), result_.ended.end());
     try {
-      record_withdrawal(options_.dataset, changes() ? marks_ : result_.marks, result_.versions);
+      record_withdrawal(options_.dataset, changes() ? marks_ : result_.marks, versions);
       record_originals(options_.dataset, originals);
     } catch (const Error& error) {
       if (error.code() != Errc::io) throw;
@@ -105,24 +106,49 @@ class Withdrawer {
     }
   }
 
-  // By the marks of their sources. The files are found by name in the folders of images.
+  // Another file may have taken the name, so it must give the same pixels.
+  std::string mark_of_original(const fs::path& file, const std::string& pixels) const {
+    std::error_code away;
+    if (!fs::is_regular_file(file, away) || !may_read(file)) return {};
+    const Catalog& catalog = old_.catalog();
+    Recipe recipe = catalog.recipe();
+    recipe.labels = {};
+    LabelledFile entry;
+    entry.path = file;
+    entry.name = entry.class_name = file.filename();
+    const Examination read = examine({&entry, 1}, {.recipe = recipe,
+                                                   .angles = catalog.angles(),
+                                                   .storage = Storage::strip,
+                                                   .decoder = catalog.decoder()});
+    if (std::ranges::none_of(read.sources,
+                             [&](const auto& one) { return one.row.pixels == pixels; }))
+      return {};
+    const FileReader reader(file);
+    return withdrawal_mark(sha256_of(reader, 0, reader.size()));
+  }
+
+  // By the marks of their sources. A file of which other pages or boxes stay gets none.
   std::map<std::string, std::string> marks_of_originals() {
     std::map<std::string, std::string> marks;
-    std::set<std::string> folders = recorded_origins(options_.dataset);
+    if (stripped_.empty()) return marks;
+    std::set<std::string> folders = recorded_origins(options_.dataset), staying;
     if (!options_.folder.empty()) folders = {options_.folder};
-    for (const auto& [mark, name] : stripped_) {
+    for (const ExaminedSource& source : sources_) {
+      if (!is_withdrawn(source.row, marks_))
+        staying.insert(file_of_source(revealed(source.row).name));
+    }
+    for (const auto& [pixels, name] : stripped_) {
       for (const fs::path folder : folders) {
-        std::error_code away;
-        if (!fs::is_regular_file(folder / name, away) || !may_read(folder / name)) continue;
-        const FileReader file(folder / name);
-        marks[mark] = withdrawal_mark(sha256_of(file, 0, file.size()));
+        const std::string mark =
+            staying.contains(name) ? "" : mark_of_original(folder / name, pixels);
+        if (!mark.empty()) marks[withdrawal_mark(pixels)] = mark;
       }
     }
     if (marks.size() < stripped_.size()) {
       result_.notes.push_back(
           "the original files of " + count_of(stripped_.size() - marks.size(), "stripped source") +
-          " were not found, so what other commands have made of those files was found only if it "
-          "has equal pixels; check your maps, results and studies yourself");
+          " were not found, or have other sources too, so what was made of those files was found "
+          "only if it has equal pixels; check your maps, results and studies yourself");
     }
     return marks;
   }
@@ -209,7 +235,7 @@ class Withdrawer {
         // A copy may have the same pixels in other bytes.
         if (!staying_files.contains(row.file.sha256))
           marks_.insert(withdrawal_mark(row.file.sha256));
-        if (version.stripped()) stripped_[withdrawal_mark(row.pixels)] = file_of_source(row.name);
+        if (version.stripped()) stripped_[row.pixels] = file_of_source(row.name);
         names_.insert({row.name, file_of_source(row.name)});
         hashes_.insert({stored.name, stored.group});
         if (!listed.insert(row.name).second) continue;
@@ -257,6 +283,7 @@ class Withdrawer {
       }
     }
     if (use.unknown.empty()) use.doubt.clear();
+    if (result_.sources.empty()) use.doubt = "the images of earlier withdrawals are gone";
     return use;
   }
 
@@ -319,7 +346,7 @@ class Withdrawer {
   Marks marks_;
   std::set<std::string> names_;                  // of withdrawn sources and their files
   std::set<std::string> hashes_;                 // their names and groups as the tables have them
-  std::map<std::string, std::string> stripped_;  // the files of such sources, by their marks
+  std::map<std::string, std::string> stripped_;  // the files of such sources, by their pixels
   mutable std::set<fs::path> damaged_;
   Withdrawal result_;
 };

@@ -23,7 +23,7 @@ struct ModelUse {
   std::filesystem::path model;
   // Names of withdrawn sources. `validated` ones only chose an epoch, a decay or the temperature.
   std::vector<std::string> trained{}, validated{}, unknown{};
-  std::string doubt{};  // why some are unknown
+  std::string doubt{};  // why some are unknown, or why nothing can be told
 };
 
 struct Withdrawal {
@@ -34,8 +34,7 @@ struct Withdrawal {
   // Of all images that are withdrawn from the dataset, now and before, and of the files that they
   // were stripped from.
   Marks marks;
-  std::vector<std::string> versions;  // the ids of all that may hold them, wherever they are
-  std::vector<std::string> notes;     // what may remain of them in this dataset
+  std::vector<std::string> notes;  // what may remain of them in this dataset
 };
 
 struct WithdrawOptions {

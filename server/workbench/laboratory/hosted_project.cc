@@ -132,6 +132,11 @@ std::optional<fs::path> HostedProject::hanging_folder() {
   return std::nullopt;
 }
 
+void HostedProject::begin_to_ask_folders() {
+  if (Clock::now() >= next_probe_.load() && problem_of_record(folder_).empty())
+    answering(record().folders, {});
+}
+
 void HostedProject::require_answering_folders() {
   const std::optional<fs::path> folder = hanging_folder();
   if (!folder) return;

@@ -55,6 +55,8 @@ class HostedProject {
   // projects that hang leave some to the others.
   std::shared_ptr<void> take_thread(std::atomic<int>& free);
 
+  // Lets the next call for all projects wait only once.
+  void begin_to_ask_folders();
   // HttpError 503 if one hangs. It then kills the process, which frees all who wait for it; its
   // task continues later.
   void require_answering_folders();

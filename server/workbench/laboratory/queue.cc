@@ -57,6 +57,9 @@ std::vector<Queue::Entry> Queue::open_tasks() {
   std::vector<Entry> open;
   std::map<Projects::Shared, Json> last;
   for (const Projects::Shared& project : projects_.all()) {
+    if (project->is_busy()) project->begin_to_ask_folders();
+  }
+  for (const Projects::Shared& project : projects_.all()) {
     try {
       Json& task = last[project];
       if (project->is_busy()) {
@@ -176,6 +179,7 @@ void Queue::tidy_grid() {
   const auto attempt = [&](const auto& work) {
     try {
       work();
+    } catch (const http::HttpError&) {  // a project hangs, which is not the fault of the grid
     } catch (const std::exception& error) {
       problem = error.what();
     }

@@ -49,14 +49,14 @@ PictureFiles::Written PictureFiles::write(const Picture& picture,
     write_file_atomic(written.outlines,
                       geojson_of(picture, prediction, card, wanted_.outline_form));
   }
-  if (wanted_.maps.empty()) return written;
+  if (wanted_.maps.empty()) return noted(std::move(written));
   if (picture.tiles.size() > 1)
     written.all.push_back(
         write_overlaid(stem + ".map", picture, overlay_of_classes(picture, prediction, card)));
   if (const ActivationMaps maps = evidence(); maps.edge > 0)
     written.all.push_back(write_overlaid(stem + ".evidence", picture,
                                          overlay_of_evidence(picture, prediction, card, maps)));
-  return written;
+  return noted(std::move(written));
 }
 
 PictureFiles::Written PictureFiles::write(const Picture& picture, const PixelMap& map,
@@ -70,7 +70,7 @@ PictureFiles::Written PictureFiles::write(const Picture& picture, const PixelMap
     written.outlines = written.all.emplace_back(make_way(outlines_, stem + ".geojson", picture));
     write_file_atomic(written.outlines, geojson_of(picture, map.labels, classifier.card));
   }
-  if (wanted_.maps.empty()) return written;
+  if (wanted_.maps.empty()) return noted(std::move(written));
   std::vector<PaletteEntry> palette = classifier.palette();
   if (picture.region) palette.resize(kUnlabelled + 1, {label_outside_region(classifier), kOutside});
   if (wanted_.ome_tiff || map.labels.width() * map.labels.height() > kMostPngPixels) {
@@ -84,6 +84,12 @@ PictureFiles::Written PictureFiles::write(const Picture& picture, const PixelMap
   written.all.push_back(written.labels);
   written.all.push_back(write_overlaid(
       stem + ".map", picture, overlay_of_pixels(map, classifier.card, wanted_.ome_tiff, counted)));
+  return noted(std::move(written));
+}
+
+PictureFiles::Written PictureFiles::noted(Written written) {
+  for (const std::filesystem::path& file : written.all)
+    (file == written.outlines ? outlines_ : maps_).note_size(file.filename());
   return written;
 }
 

@@ -48,6 +48,7 @@ class PictureFiles {
   bool claim(const std::string& stem) { return taken_.insert(stem).second; }
 
  private:
+  Written noted(Written written);
   std::string next_stem(const std::string& picture);
   std::filesystem::path write_overlaid(const std::string& stem, const Picture& picture,
                                        const Overlay& overlay);

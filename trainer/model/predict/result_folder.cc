@@ -178,6 +178,7 @@ void finish_result(const MeasuredResult& result) {
   for (const Colour& one : result.colours)
     json["colours"].push_back({one.red, one.green, one.blue});
   json.erase("withdrawn");
+  if (result.withdrawn > 0) json["withdrawn"] = result.withdrawn;
   std::set<std::string> keys;
   for (const MeasuredImage& image : result.images) {
     json["images"].push_back(to_json(image));

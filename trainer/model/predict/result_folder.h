@@ -27,7 +27,7 @@ struct MeasuredImage {
   std::int64_t width = 0, height = 0;  // as the model saw it
   Footprint place{};
   std::vector<double> pixels{};  // by class; empty without area fractions
-  std::string marks{};           // as in Picture; empty for a group, and from 0.6.0
+  std::string marks{};           // as in Picture, or of all images of a group; empty from 0.6.0
 };
 
 struct MeasuredResult {
@@ -42,7 +42,7 @@ struct MeasuredResult {
   std::vector<std::string> warnings{};  // on single images
   std::int64_t shrink = 1;              // how much coarser than a map's pixels the model looks
   std::vector<MeasuredImage> images{};
-  std::size_t withdrawn = 0;  // images that it has lost since
+  std::size_t withdrawn = 0;  // images that it lacks for that reason
 
   // Only if the unit is the pixel. The picture is RGB, and may be smaller than the map.
   LabelImage map_of(const MeasuredImage& image) const;
