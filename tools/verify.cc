@@ -49,13 +49,14 @@ std::string remedy(const VerifyReport& report) {
 
 void run(const VerifyArguments& arguments) {
   Json reports = Json::array();
-  std::size_t damaged = 0, unfinished = 0;
+  std::size_t damaged = 0, unfinished = 0, refused = 0;
   std::set<std::string> remedies;
   for (const std::string& place : arguments.places) {
     const VerifyReport report =
         verify(place, arguments.pixels ? PixelCheck::decode : PixelCheck::skip);
     damaged += report.whole() ? 0 : 1;
     unfinished += only_unfinished(report) ? 1 : 0;
+    refused += report.refused ? 1 : 0;
     if (!report.whole()) remedies.insert(remedy(report));
     arguments.json ? reports.push_back(to_json(report)) : print(report);
   }
@@ -64,7 +65,9 @@ void run(const VerifyArguments& arguments) {
   if (damaged > 0) {
     throw Error(Errc::bad_input, std::to_string(damaged) + " of " +
                                      count_of(arguments.places.size(), "place") +
-                                     (unfinished == damaged ? " unfinished; " : " damaged; ") +
+                                     (unfinished == damaged ? " unfinished; "
+                                      : refused == damaged  ? " refused; "
+                                                            : " damaged; ") +
                                      join({remedies.begin(), remedies.end()}, "; "));
   }
 }

@@ -191,8 +191,8 @@ def main() -> None:
         image = min(Path("images").glob("*/*.png")).relative_to("images")
         with mock.patch.dict(os.environ, XDG_STATE_HOME=os.path.abspath("owner")):
             run(f"frag withdraw gels.frag --image {image}")
-        Path("tokens").write_text(TOKEN)
-        with fragd("stale.frag") as (_, stale), fragd("gels.frag", "--tokens", "tokens") as (_, new):
+        Path("key").write_text(TOKEN)
+        with fragd("stale.frag") as (_, stale), fragd("gels.frag", "--tokens", "key") as (_, new):
             check_a_worker_that_ends(stale, new)
             check_the_table(stale, new)
             check_no_result_follows_a_late_answer(stale, new)
