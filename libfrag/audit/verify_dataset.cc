@@ -115,16 +115,19 @@ bool read_tables(const fs::path& folder, Place& place, VerifyReport& report) {
   }
 }
 
-// Returns why other commands would not open it; empty if they would.
+// Returns why it cannot be opened; empty if it can.
 std::string open_folder(const fs::path& folder, PixelCheck pixels, Place& place,
                         VerifyReport& report) {
   try {
     place.folder = std::make_unique<DatasetFolder>(folder, EvenIfWithdrawn());
     heed_recorded_withdrawals(place.folder->catalog(), folder);
     return {};
+  } catch (const Withdrawn& error) {  // its files can be checked all the same
+    report.notes.emplace_back(error.what());
+    return {};
   } catch (const Error& error) {
     if (error.code() == Errc::io) throw;
-    if (pixels == PixelCheck::decode && !place.folder)
+    if (pixels == PixelCheck::decode)
       report.notes.push_back(std::string("no pixels were compared: ") + error.what());
     return error.what();
   }

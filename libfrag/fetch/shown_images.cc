@@ -82,9 +82,11 @@ std::optional<ShownImages::Entry> ShownImages::add(const std::string& file, cons
 void ShownImages::note_size(const std::string& file) {
   if (list_.empty() || is_recorded_ != true) return;
   read_new_lines();
-  if (!entries_.contains(file)) return;  // a withdrawal has come between
+  std::error_code withdrawn;  // meanwhile
+  const std::uintmax_t bytes = fs::file_size(folder_ / file, withdrawn);
+  if (withdrawn || !entries_.contains(file)) return;
   Entry entry = entries_.at(file);
-  entry.bytes = std::to_string(fs::file_size(folder_ / file));
+  entry.bytes = std::to_string(bytes);
   add(file, entry);
 }
 

@@ -13,25 +13,30 @@ import json
 import os
 import re
 import shutil
+import subprocess
 import tempfile
 import zipfile
 from pathlib import Path
 
 import numpy as np
 import samples
+from brakes import RENAMES, Brake, start_stopped
 from changing_images import digest, rows_of
 from PIL import Image
 from services import until
 from site_jobs import centre, start_lead, start_site, write_study
 from standing_grid import StandingGrid, run
 
-from programs import fragd, program
+from programs import BIN, fragd, program
 
 MARKED = "a/patient-7.png"
 ONE = "--threads 1"
 MAPPER = f"--from-scratch --frozen --independent --values matrix=1,pore=2 {ONE}"
+STUDY = "fragtrain study --condition ^(.)/ --specimen /(.*)"
 WRITERS = [
     "frag cut images stripped.frag --tile 32 --angles 0 --split train --strip",
+    "frag cut images cropped.frag --tile 32 --angles 0 --split train --strip --crop top=8",
+    "frag sample cropped.frag -o cropped.tar",
     "frag update images d.frag",
     "frag split stripped.frag --split 50/50",
     "frag check d.frag --json",
@@ -61,7 +66,7 @@ WRITERS = [
     f"fragtrain predict mapper images --points points.csv {ONE}",
     f"fragtrain predict mapper images -o stopped.csv --part 1/1 {ONE}",
     f"fragtrain predict run d.frag -o stopped-dataset.csv --part 1/1 {ONE}",
-    "fragtrain study measured -o study --condition ^(.)/ --specimen /(.*) --points 24",
+    f"{STUDY} measured -o study --points 24",
     f"fragtrain export classifier --to bioimageio --licence MIT --sample images/{MARKED} -o a.zip",
     f"fragtrain embed d.frag --from encoder --invitation anna.json --workers-only {ONE}",
 ]
@@ -180,22 +185,48 @@ def write_everything(stack):
 
 
 def check_study():
-    assert "run fragtrain study again" in Path("study/report.html").read_text()
+    assert "run the study again" in Path("study/report.html").read_text()
     assert "withdrawal" in json.loads(Path("study/study.json").read_text())["warnings"][-1]
     for folder in "measured", "classes":
         assert not [one for one in Path(folder).glob("*.json*") if "patient" in one.read_text()]
-    line = "fragtrain study measured -o study --condition ^(.)/ --specimen /(.*) --json"
-    again = json.loads(run(line))
+    again = json.loads(run(f"{STUDY} measured -o study --json"))
     assert "measured has lost 1 image through a withdrawal" in again["warnings"]
     assert "1 image was withdrawn" in again["methods"] and len(again["images"]) == 23
 
 
 def check_it_stays_away():
+    """Whatever its name, and in a copy of a result too."""
     line = f"fragtrain predict mapper images --map maps --result measured {ONE}"
     assert f"{MARKED}: it was withdrawn" in run(line, status=8)
+    assert "patient" not in Path("measured/result.json").read_text()
     shutil.copy(f"images/{MARKED}", "phases/images/renamed.png")
-    line = f"fragtrain predict mapper phases/images/renamed.png --json {ONE}"
+    line = f"fragtrain predict mapper phases/images/renamed.png --crop top=8 --json {ONE}"
     assert "was withdrawn" in " ".join(json.loads(run(line))["warnings"])
+    for result in "measured", "moved":
+        said = json.loads(run(f"{STUDY} {result} -o of-{result} --json"))
+        assert f"{result} has lost 1 image through a withdrawal" in said["warnings"]
+    said = run("frag withdraw d.frag --model run")
+    assert "run: cannot tell" in said, said
+
+
+def check_withdrawal_during_a_prediction():
+    """One image is mapped already, and the other is not."""
+    line = f"{BIN}/fragtrain predict mapper images --map during -o during.csv {ONE}"
+    os.mkdir("during")
+    with start_stopped(line.split(), stderr=subprocess.PIPE, text=True) as process:
+        with Brake(process, "during", RENAMES) as brake:
+            brake.run_until(lambda: Path("during/a_10.png.map.png").exists())
+            withdraw("d.frag --image a/10.png --image b/9.png")
+        said = process.communicate()[1]
+        assert "while this command ran" in said and process.returncode == 7, said
+    assert len(os.listdir("during")) == 2 * 21 and not Path("during.csv").exists()
+
+
+def check_file_that_has_taken_the_place_of_a_map():
+    Path("maps/b_7.png.map.png").write_text("my notes")
+    assert "look at it yourself" in withdraw("d.frag --image b/7.png", status=8)
+    assert [one.name for one in Path("maps").glob("b_7.*")] == ["b_7.png.map.png"]
+    withdraw("d.frag")
 
 
 def check_given_places(mark):
@@ -206,7 +237,7 @@ def check_given_places(mark):
     Path("moved/shown.jsonl").unlink()
     assert "does not say whose images" in withdraw("d.frag --place moved", status=8)
     assert "delete the images there yourself" in withdraw("d.frag --place images", status=2)
-    Path("moved/shown.jsonl").write_text(f'["../images/{MARKED}", "{mark.decode()}", ""]\n')
+    Path("moved/shown.jsonl").write_text(f'["../images/{MARKED}", "{mark.decode()}", "", ""]\n')
     assert "outside its folder" in withdraw("d.frag --place moved", status=8)
     assert Path("images", MARKED).exists()
 
@@ -217,9 +248,9 @@ def check_place_that_is_away():
     record.write_text("\0".join([str(Path("share/result").absolute()), os.getcwd() + "/share", ""]))
     assert "is away" in withdraw("d.frag", status=8)
     record.unlink()
-    shutil.rmtree("study")
-    withdraw("d.frag")
-    assert "studies" not in recorded()
+    os.rename("study", "renamed")
+    assert "no longer there" in " ".join(withdraw("d.frag")["notes"])
+    assert os.path.abspath("study") not in recorded()["studies"]
 
 
 def check_stripped_dataset():
@@ -236,8 +267,15 @@ def check_stripped_dataset():
     assert [len(os.listdir(folder)) + 1 for folder in folders] == before
     Image.open("images/b/5.png").rotate(90).save("other/a/5.png")
     run("frag update other other.frag")
-    os.remove("other/a/5.png")
+    shutil.copy("other/a/3.png", "other/a/5.png")
     assert "were not found" in " ".join(withdraw("other.frag --image a/5.png")["notes"])
+    pages = [Image.open(f"images/b/{number}.png").rotate(180) for number in (1, 3)]
+    pages[0].save("other/a/stack.tif", save_all=True, append_images=pages[1:])
+    os.remove("other/a/5.png")
+    run("frag update other other.frag")
+    run(f"fragtrain predict mapper other/a/3.png other/a/stack.tif --map pages {ONE}")
+    assert "other sources too" in " ".join(withdraw("other.frag --image a/stack.tif#1")["notes"])
+    assert len(os.listdir("pages")) == 6
 
 
 def main():
@@ -267,6 +305,7 @@ def main():
         assert found <= marked_files(mark)
         named = withdraw(f"d.frag --image {MARKED}")["remaining"]
         assert would["remaining"] == named
+        assert os.path.abspath("run") in {one["path"] for one in named}
         assert {one["kind"] for one in named} == {"datasets", "models", "exports", "pictures"}
         left = outside(marked_files(mark), ["moved", *(one["path"] for one in named)])
         assert not left, left
@@ -275,8 +314,10 @@ def main():
     os.remove("anna.json")  # or a withdrawal would wait for the grid
     assert len(os.listdir("maps")) == 2 * 23 and len(os.listdir("outlines")) == 23
     check_study()
-    check_given_places(mark)
     check_it_stays_away()
+    check_given_places(mark)
+    check_withdrawal_during_a_prediction()
+    check_file_that_has_taken_the_place_of_a_map()
     check_place_that_is_away()
     check_stripped_dataset()
 

@@ -14,6 +14,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import psutil
+from brakes import Brake
 from fragworker.web import Server, read_invitation
 from garments import MANY, require_garments, write_garments, write_transformer
 from phases import VALUES, write_phases
@@ -138,13 +139,15 @@ def check_rights():
 def check_auto(grid, worker):
     worker.says("joined")
     with grid.worker("native").says("waiting") as native, Service("auto", AUTO) as auto:
-        worker.says("round 2, part").cut_power()
+        worker.says(": loss").cut_power()
         native.kill()
         allowed = {"desks": 400, "anna": 400, "ben": 404, "": 401, "wrong": 401}
         assert check_rights() == allowed and rendered_files()
-        for one in worker, native:
-            one.start()
-            one.says("taken")
+        # Either could end the job alone before the other has started.
+        worker.start()
+        with Brake(worker.says("taken").process, "."):
+            native.start()
+            native.says("taken")
         assert auto.process.wait() == 0
     systems = [one["system"] for one in server_of("anna").ask("GET", "/v1/grid").json["workers"]]
     version = run("fragagg --version").split()[1]

@@ -15,7 +15,8 @@ import signal
 import tempfile
 import threading
 from collections.abc import Iterator
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from functools import partial
+from http.server import BaseHTTPRequestHandler, SimpleHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from unittest import mock
 
@@ -183,6 +184,20 @@ def check_no_result_follows_a_late_answer(stale: str, mirror: str) -> None:
         assert not any(one["taken"] for one in status["history"]), status
 
 
+def check_file_servers(stale: str) -> None:
+    """One has the new version, and the other answers 403 to whatever it lacks."""
+    files = partial(SimpleHTTPRequestHandler, directory="gels.frag")
+    with ThreadingHTTPServer(("127.0.0.1", 0), files) as server, faulty(stale, "403") as public:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        known = Mirrors(Invitation(Server("")))
+        others = [f"http://127.0.0.1:{server.server_port}", public.address, "s3://bucket/gels"]
+        with mock.patch.object(logging.getLogger(batches.__name__), "info") as info:
+            known.of({"mirrors": [stale, *others], "dataset": "0" * 64, "part": 0})
+            until(lambda: known.marks() and info.call_count == 2, "the answers")
+        assert {call.args[1] for call in info.call_args_list} == set(others[1:])
+        server.shutdown()
+
+
 def main() -> None:
     with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
         run("frag synth images --size 160x128 --per-class 3")
@@ -195,6 +210,7 @@ def main() -> None:
         with fragd("stale.frag") as (_, stale), fragd("gels.frag", "--tokens", "key") as (_, new):
             check_a_worker_that_ends(stale, new)
             check_the_table(stale, new)
+            check_file_servers(stale)
             check_no_result_follows_a_late_answer(stale, new)
 
 

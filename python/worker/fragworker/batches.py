@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Reads a task's batches from its mirrors, ahead of the steps. Pixels never touch the disk."""
 
-import contextlib
 import http.client
 import itertools
 import json
@@ -58,16 +57,22 @@ class Mirrors:
         self._invitation = invitation
         self._next_look: dict[tuple[Server, str], float] = {}
         self._untold: dict[tuple[Server, str], str] = {}  # the addresses of looks that go on
-        self._refusal: RefusedError | None = None
+        self._refusals: dict[tuple[str, str], str] = {}  # by address and dataset
+        self._dataset = ""  # of the newest task; looks for others end
+        self._unasked: set[str] = set()
         self._lock = threading.Lock()
 
     def of(self, lease: Json) -> list[Server]:
+        self._dataset = lease["dataset"]
         if lease.get("hosted"):
             return [self._invitation.aggregator]
         mirrors = []
         for address in lease["mirrors"]:
-            with contextlib.suppress(ValueError):  # a folder, or a store that cannot render
+            try:
                 mirrors.append(self._invitation.mirror(address))
+            except ValueError:  # a folder, or a store that cannot render
+                if "://" in address:
+                    self._tell_unasked(address.rpartition("@")[2])
         if not mirrors:
             raise RefusedError("a pip worker needs a fragd among the job's mirrors")
         looks, now = [], time.monotonic()
@@ -83,8 +88,12 @@ class Mirrors:
 
     def marks(self) -> set[str]:
         """Those known by now. RefusedError if a mirror has refused its token."""
-        if self._refusal:
-            raise self._refusal
+        for (address, dataset), detail in list(self._refusals.items()):
+            if dataset == self._dataset:
+                raise RefusedError(
+                    f"{address} refuses the check for withdrawals ({detail}); ask for an "
+                    "invitation with its token, from fragagg invite --mirror-tokens"
+                )
         return self.withdrawn
 
     def tell_unchecked(self, *looks: tuple[Server, str]) -> None:
@@ -92,11 +101,19 @@ class Mirrors:
             if address := self._untold.pop(look, ""):
                 log.info("withdrawals were not checked at %s, which has not answered", address)
 
+    def _tell_unasked(self, address: str) -> None:
+        if address not in self._unasked:
+            self._unasked.add(address)
+            log.info("withdrawals were not checked at %s, where it finds no dataset", address)
+
     def _insist(self, look: tuple[Server, str], began: float) -> None:
         (overdue := threading.Timer(OVERDUE, self.tell_unchecked, [look])).start()
         # The first try is brief, because a connection that was kept may have died in silence.
         mirror, pause = look[0].briefly(), 0.25
         while failure := self.look(mirror, look[1]):
+            if look[1] != self._dataset:
+                self.tell_unchecked(look)
+                break
             time.sleep(getattr(failure, "retry_after", 0) or pause)
             mirror, pause = look[0], min(2 * pause, 5)
         overdue.cancel()
@@ -109,12 +126,15 @@ class Mirrors:
         path = "/files/dataset.json"
         try:
             answers = [first := mirror.ask("GET", f"{path}?newest={dataset}")]
-            if first.status in (401, 403):
-                self._refusal = RefusedError(
-                    f"{mirror.address} refuses the check for withdrawals ({first.detail}); ask "
-                    "for an invitation with its token, from fragagg invite --mirror-tokens"
-                )
-            if first.status in (401, 403, 404):  # with 404, it is no fragd
+            if first.status in (403, 404):  # a file server
+                answers = [first := mirror.ask("GET", "/dataset.json")]
+            look = mirror.address, dataset
+            if first.status == 401 or (first.status == 403 and mirror.token):
+                self._refusals[look] = first.detail
+                return None
+            self._refusals.pop(look, "")
+            if first.status in (403, 404):
+                self._tell_unasked(mirror.address)
                 return None
             if first.status == 409:
                 others = mirror.ask("GET", "/v1/datasets").expect_ok()["datasets"]

@@ -133,8 +133,8 @@ std::optional<fs::path> HostedProject::hanging_folder() {
 }
 
 void HostedProject::begin_to_ask_folders() {
-  if (Clock::now() >= next_probe_.load() && problem_of_record(folder_).empty())
-    answering(record().folders, {});
+  if (Clock::now() < next_probe_.load() || !problem_of_record(folder_).empty()) return;
+  for (const fs::path& folder : record().folders) answering({folder}, {});
 }
 
 void HostedProject::require_answering_folders() {

@@ -63,15 +63,15 @@ def check_an_image_whose_patient_is_unknown_is_named() -> None:
     assert "no longer tells whose they are: 3.png" in said and "10.png" not in said
 
 
-def check_verify_fails_for_a_folder_with_withdrawn_images() -> None:
+def check_verify_checks_and_names_a_folder_with_withdrawn_images() -> None:
     make_images()
     frag("cut", "im", "d", *RECIPE)
     shutil.copytree("d", "backup")
     frag("withdraw", "d", "--image", "a/0.png")
     shutil.rmtree("d")
     os.rename("backup", "d")
-    said = frag("verify", "d", "--pixels", status=3)
-    assert "REFUSED" in said and "frag withdraw d" in said and "no pixels" not in said, said
+    said = frag("verify", "d", "--pixels")
+    assert "frag withdraw d" in said and "no pixels" not in said, said
 
 
 def check_verify_fails_for_a_shard_that_links_outside() -> None:
