@@ -77,6 +77,11 @@ RecordTexts origins_of(const fs::path& dataset) {
   return folders;
 }
 
+bool may_exist(const std::string& folder) {
+  std::error_code unknown;
+  return fs::exists(fs::path(folder).parent_path(), unknown) || unknown;
+}
+
 bool share_images(const RecordTexts& folders, const RecordTexts& others) {
   return std::ranges::any_of(folders, [&](const std::string& one) {
     return std::ranges::any_of(others, [&](const std::string& other) {
@@ -215,6 +220,8 @@ Marks all_recorded_withdrawals(const fs::path& dataset) {
   for (const fs::path& file : records_of_withdrawals()) {
     if (!dataset.empty() && file != file_of_record(dataset, kWithdrawals)) continue;
     const Json record = read_record(file);
+    const auto name = json_get<std::string>(record, "dataset", file.string());
+    if (!may_exist(name) && std::ranges::none_of(origins_of(name), may_exist)) continue;
     Marks marks = texts_of(record, "marks");
     for (const auto& [source, original] :
          json_get_or<std::map<std::string, std::string>>(record, kOriginals, {}, file.string())) {

@@ -44,7 +44,8 @@ Marks recorded_withdrawals(const std::filesystem::path& dataset, const std::stri
 void record_originals(const std::filesystem::path& dataset,
                       const std::map<std::string, std::string>& marks);
 
-// What was withdrawn from that dataset alone, or else from any, with the marks of such files.
+// What was withdrawn from that dataset alone, or else from any that still exists or whose folder of
+// images does, with the marks of such files.
 Marks all_recorded_withdrawals(const std::filesystem::path& dataset = {});
 
 // All that was withdrawn from the original of a copy of the version `id`, even if that is gone.

@@ -192,6 +192,7 @@ void WithdrawalCheck::ask(const std::vector<bool>& skipped) {
       Question& one = impl_->questions[i];
       if (!skipped.empty() && skipped[i]) one.was_answered = true;
       if (one.is_open || (!skipped.empty() && skipped[i])) continue;
+      one.thread = {};  // which gives back its connection as it ends
       one.is_open = one.is_awaited = true;
       one.asked = CheckClock::now();
       one.was_told = false;

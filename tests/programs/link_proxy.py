@@ -131,6 +131,7 @@ class Link(contextlib.ExitStack):
 class _Connection:
     def __init__(self, link: Link, client: socket.socket, server: str) -> None:
         self._link, self._server, self._ends = link, server, [client]
+        self._has_ended = False
         self._begin("handshake")
 
     def _begin(self, head: str) -> None:
@@ -152,6 +153,7 @@ class _Connection:
         self._link.open.discard(self)
 
     def end(self) -> None:
+        self._has_ended = True
         for end in self._ends:
             with contextlib.suppress(OSError):
                 end.shutdown(socket.SHUT_RDWR)
@@ -175,7 +177,8 @@ class _Connection:
         on_the_way: queue.Queue[tuple[float, Exchange, bytes] | None],
     ) -> None:
         with contextlib.suppress(OSError):
-            while data := source.recv(16384):
+            # What the kernel still holds of an ended connection passes nowhere.
+            while (data := source.recv(16384)) and not self._has_ended:
                 if way == "up" and self._exchange.ended:
                     self._begin(data[:1024].decode("latin-1"))
                 exchange = self._exchange

@@ -143,11 +143,14 @@ def check_auto(grid, worker):
         native.kill()
         allowed = {"desks": 400, "anna": 400, "ben": 404, "": 401, "wrong": 401}
         assert check_rights() == allowed and rendered_files()
-        # Either could end the job alone before the other has started.
-        worker.start()
-        with Brake(worker.says("taken").process, "."):
-            native.start()
-            native.says("taken")
+        with Brake(auto.process, "."):
+            # Either could end the job alone before the other has started.
+            worker.start()
+            with Brake(worker.says("taken").process, "."):
+                native.start()
+                native.says("taken")
+            until(lambda: jobs()[max(jobs())]["state"] == "finished", "the end of the job")
+            assert check_rights() == allowed | {"desks": 404}
         assert auto.process.wait() == 0
     systems = [one["system"] for one in server_of("anna").ask("GET", "/v1/grid").json["workers"]]
     version = run("fragagg --version").split()[1]
@@ -156,9 +159,8 @@ def check_auto(grid, worker):
     choices = json.loads(Path("model/auto.json").read_text())["choices"]
     assert "joined with the heads" in [one["chosen"] for one in choices], choices
     assert not any(one["refused"] for one in status()["history"])
-    assert check_rights() == allowed | {"desks": 404}
-    run(f"fragtrain job remove {ANNA} --job {max(jobs())}")
     until(lambda: not rendered_files(), "the end of the mirror's copy")
+    run(f"fragtrain job remove {ANNA} --job {max(jobs())}")
 
 
 def check_maps():
