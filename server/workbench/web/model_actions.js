@@ -18,7 +18,7 @@ import {
 } from "./project.js";
 import { suit_settings } from "./start_view.js";
 import { start_task } from "./task.js";
-import { place, show_view } from "./views.js";
+import { is_shown, place, show_view } from "./views.js";
 import { is_confirmed, option, scale_text } from "./words.js";
 
 const trains_network = () => learns_pixels() && project.settings.network;
@@ -59,7 +59,7 @@ function show_grid() {
       ? `Training sends your images to ${project.grid}. Its operator and workers can read them ` +
         (project.shared
           ? "until the grid is turned off under Project."
-          : "until you remove the job there.")
+          : "until the training is complete, or you remove its job there.")
       : `${learns_pixels() ? "A quick classifier" : "A model from random weights"} is trained on ` +
         "this machine, not on the grid.";
   $("invite").textContent = project.grid ? "Train on this machine" : "Use a grid's invitation …";
@@ -139,6 +139,7 @@ export function start_model_actions() {
   $("train").onclick = () => attempt(train);
   $("remove-model").onclick = () => attempt(remove);
   on("images", show_settings);
+  on("view", () => is_shown("model") && show_settings());
   on("images", show_folders);
   for (const id of ["begin", "minutes", "encoder", "per", "network"])
     $(id).onchange = save_settings;
