@@ -64,8 +64,8 @@ void note_beyond_reach(const std::vector<ImagePlace>& named, std::vector<std::st
       "files; "
       "tables, also those of our commands; backups; " +
       words_of_named_kinds() +
-      "; or what was moved, or written by other programs, other users or 0.6.0, unless you give "
-      "it with --place");
+      "; or what was moved, or written by other programs, other users or 0.6.0. To clear such a "
+      "result, study or site, give it with --place");
 }
 
 void print_withdrawn(const Withdrawal& withdrawal) {

@@ -127,10 +127,7 @@ std::string CrossCheck::rendered_here(FragmentId id) {
 
 void CrossCheck::confirm(const StatedDigests& other, std::uint64_t position,
                          const EncodedFragment& fragment) {
-  if (!other.covers(position)) {
-    has_missed_ = true;
-    return;
-  }
+  if (!other.covers(position)) return note_uncompared();
   const std::string& stated = other.digests[position - other.first];
   const std::string given = digest_given(fragment);
   if (given == stated) {
@@ -157,8 +154,9 @@ std::vector<std::string> CrossCheck::notes() const {
   std::vector<std::string> all = notes_;
   if (confirm_ == Confirm::all && (has_missed_ || confirmed_ == 0))
     all.emplace_back(
-        "despite --confirm all, fragments were not compared with a second mirror, because no other "
-        "fragd answered; add one, or render them here with --by sources");
+        "despite --confirm all, fragments were not compared with a second mirror, because they "
+        "came from packed shards or no other fragd answered; add one, or render them here with "
+        "--by sources");
   return all;
 }
 

@@ -60,6 +60,9 @@ class CrossCheck {
   // cannot be fetched.
   void confirm(const StatedDigests& other, std::uint64_t position, const EncodedFragment& fragment);
 
+  // For fragments that nobody else states digests of.
+  void note_uncompared() { has_missed_ = true; }
+
   // Client options with short timeouts, for ask().
   http::ClientOptions client() const;
 

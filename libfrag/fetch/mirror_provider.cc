@@ -112,6 +112,7 @@ class MirrorProvider : public Provider {
       provider_ = std::make_unique<ServiceProvider>(downloader_, aside_, mirror.url, number_,
                                                     wanted_, cross_check_);
     } else {
+      cross_check_.note_uncompared();
       provider_ = std::make_unique<ShardProvider>(downloader_, mirror,
                                                   shards_.at(downloader_, mirror), wanted_);
     }
