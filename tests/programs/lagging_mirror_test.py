@@ -42,6 +42,8 @@ COMMANDS = {
     "embed": "fragtrain embed {mirrors} --from ../run --features features --threads 1",
     "eval": "fragtrain eval ../run {mirrors} --threads 1",
     "report": "fragtrain report ../run {mirrors} -o out.html --threads 1",
+    "auto": "fragtrain auto {mirrors} -o model --from ../run --frozen --threads 1",
+    "up": "fragtrain up job.toml -o out.safetensors",
     "sweep": "fragtrain sweep sweep.toml -o swept",
     "simulate": "fragtrain simulate job.toml --threads 1",
     "submit": "fragtrain submit job.toml --aggregator {aggregator}",
@@ -188,6 +190,8 @@ def judge(row, folder, done):
 def table(has_all):
     for turn, (command, trouble) in enumerate(itertools.product(COMMANDS, TROUBLES)):
         ways = WAYS if COMMANDS[command].startswith("frag ") else WAYS[:-1]
+        if command == "up":
+            ways = ways[1:]  # it has no such option
         if not has_all and command not in ("tar", "mirror"):
             ways = [ways[turn % len(ways)]]
         yield from ((command, way, trouble) for way in ways)
