@@ -176,18 +176,23 @@ http::Answer Lanes::put(const std::string& url, const LeavingFile& file, bool re
                                         : (url.find('?') == std::string::npos ? "?" : "&") +
                                               ("pieces=" + std::to_string(count)) +
                                               "&digest=" + digest_of(file) + "&piece=";
+  const auto place_of = [&](std::size_t k) {
+    return count == 1 ? url : url + pieces + std::to_string(k);
+  };
   std::vector<http::Answer> answers(count);
+  // All are asked first: once one completes the file, the aggregator no longer has the pieces.
+  on_each(resumes ? count : 0, [&](std::size_t k, http::Client& client) {
+    answers[k] = ask_what_is_kept(client, place_of(k));
+  });
   on_each(count, [&](std::size_t k, http::Client& client) {
     const std::uint64_t first = file.size * k / count, size = file.size * (k + 1) / count - first;
-    const std::string place = count == 1 ? url : url + pieces + std::to_string(k);
-    if (resumes) answers[k] = ask_what_is_kept(client, place);
     if (answers[k].headers.contains("upload-accepted")) return;  // only the answer was lost
     const std::uint64_t kept = offset_in(answers[k]).value_or(0);
     if (count > 1 && kept == size) {
       answers[k].status = kAccepted;
       if (file.count) file.count(size);
     } else {
-      answers[k] = put_range(client, place, file, {first, size}, kept < size ? kept : 0);
+      answers[k] = put_range(client, place_of(k), file, {first, size}, kept < size ? kept : 0);
     }
   });
   const auto is_final = [](const http::Answer& one) {
