@@ -206,12 +206,13 @@ void PredictReader::read(KeptWork* kept, const Calls& calls) const {
       };
       source.read(i, complete, leave);
     };
-    if (kept == nullptr || !kept->has_outcome(file.key, origin.name)) {
+    if (kept == nullptr || has_any_of(file.marks, withdrawn_) ||
+        !kept->has_outcome(file.key, origin.name)) {
       read_now(visit, left_out);
       return {};
     }
-    if (const std::lock_guard lock(mutex_); !has_any_of(file.marks, withdrawn_))
-      marks_ += file.marks + " ";
+    const std::lock_guard lock(mutex_);
+    marks_ += file.marks + " ";
     return [&calls, read_now, key = file.key, name = origin.name] {
       if (!calls.take_kept(key, name))
         read_now([&](const Picture& one) { calls.take({&one, 1}); }, calls.left_out);
