@@ -59,13 +59,13 @@ void note_beyond_reach(const std::vector<ImagePlace>& named, std::vector<std::st
                                                      : "delete them, or make them again: ") +
                     join(paths, ", "));
   }
-  notes.push_back(
-      "a copy loses these images at its next frag mirror. This command cannot reach your own "
-      "files; "
-      "tables, also those of our commands; backups; " +
-      words_of_named_kinds() +
-      "; or what was moved, or written by other programs, other users or 0.6.0. To clear such a "
-      "result, study or site, give it with --place");
+  notes.emplace_back("a mirrored copy loses these images at its next frag mirror");
+  notes.emplace_back(
+      "this command does not know a result, study or site that was moved, or written by another "
+      "user or by "
+      "0.6.0; give such a folder with --place");
+  notes.push_back("it cannot reach these kinds of places: your own files; all tables; backups; " +
+                  words_of_named_kinds());
 }
 
 void print_withdrawn(const Withdrawal& withdrawal) {

@@ -8,6 +8,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/folder_change.h"
+#include "libfrag/base/presence.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/dataset/made_for_version.h"
@@ -35,9 +36,6 @@ void delete_withdrawn_versions(const fs::path& dataset) {
   // Says for which marks this was done, so that the tables are not read at every update.
   const fs::path done = kept_versions_of(dataset) / "withdrawn";
   const std::string digest = sha256_hex(join({withdrawn.begin(), withdrawn.end()}, "\n")) + "\n";
-  const auto entries_of = [](const fs::path& folder) {
-    return fs::is_directory(folder) ? fs::directory_iterator(folder) : fs::directory_iterator();
-  };
   try {
     if (fs::exists(done) && read_file(done) == digest) return;
     if (fs::exists(done)) fs::remove(done);
@@ -46,11 +44,11 @@ void delete_withdrawn_versions(const fs::path& dataset) {
     for (const fs::path& version : kept_version_folders(dataset)) {
       if (may_hold_withdrawn(version, withdrawn)) remove_tree(version);
     }
-    for (const auto& split : entries_of(earlier_versions_of(dataset))) {
-      if (!split.is_directory() || !may_hold_withdrawn(split.path(), withdrawn)) continue;
+    for (const fs::path& split : entries_of(earlier_versions_of(dataset))) {
+      if (!fs::is_directory(split) || !may_hold_withdrawn(split, withdrawn)) continue;
       for (const std::string name : {kSumsFile, kSourcesFile}) {
-        fs::remove(split.path() / name);
-        fs::remove(split.path() / (name + kUnfinished));
+        fs::remove(split / name);
+        fs::remove(split / (name + kUnfinished));
       }
     }
     if (fs::exists(done.parent_path())) write_file_atomic(done, digest);
