@@ -36,13 +36,27 @@ class Service:
     def runs(self):
         return self.process.poll() is None
 
-    def says(self, text):
-        """Waits for the text in its output, after what it was last waited for."""
+    def tail(self):
+        return "\n".join([f"--- {self.log}", *self.log.read_text().splitlines()[-30:]])
+
+    def expect_running(self):
+        assert self.runs(), f"it has ended, with {self.process.returncode}\n{self.tail()}"
+
+    def expect_success(self):
+        assert self.process.wait() == 0, f"status {self.process.returncode}\n{self.tail()}"
+
+    def says(self, text, check=lambda: None):
+        """Waits for the text in its output, after what it was last waited for.
+
+        `check` should fail once the text can no longer come.
+        """
 
         def end_of_text():
             ran = self.runs()
             at = self.log.read_bytes().find(text.encode(), self.seen)
-            assert at >= 0 or ran, f"{self.log} has ended without {text!r}"
+            if at < 0:
+                assert ran, f"it has ended without {text!r}\n{self.tail()}"
+                check()
             return at >= 0 and at + len(text)
 
         self.seen = until(end_of_text, f"{text!r} in {self.log}")
@@ -62,4 +76,4 @@ class Service:
     def __exit__(self, failure, *_):
         self.stop()
         if failure:
-            print(f"--- {self.log}", *self.log.read_text().splitlines()[-30:], sep="\n")
+            print(self.tail())

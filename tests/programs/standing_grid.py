@@ -41,6 +41,12 @@ def jobs():
     return {one["job"]: one for one in ask("/v1/jobs")["jobs"]}
 
 
+def job_of(command, name):
+    """A job whose name begins like that, or None. The command that submits it must still run."""
+    command.expect_running()
+    return next((one for one in jobs().values() if one["name"].startswith(name)), None)
+
+
 def state_of(worker):
     workers = ask("/v1/grid")["workers"]
     return next((one["state"] for one in workers if one["name"] == worker), None)
