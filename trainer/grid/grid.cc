@@ -109,7 +109,7 @@ Grid::Grid(const std::filesystem::path& invitation, bool workers_only)
   know_grid(invited_);
   link_.end_if([this] { return stop_requested() || (is_recalled_ && !needs_answer_); });
   try {
-    link_.owner();
+    persist([&] { return link_.owner(); });
   } catch (const http::AnswerError& error) {
     if (error.status() != 403) throw;
     throw Error(Errc::refused, file_.string() +

@@ -17,7 +17,7 @@ from brakes import Brake, LineByLine
 from garments import require_garments, write_encoder, write_garments, write_transformer
 from phases import VALUES, write_phases
 from services import Service, until
-from standing_grid import StandingGrid, jobs, run, state_of
+from standing_grid import StandingGrid, job_of, jobs, run, state_of
 
 from programs import BIN
 
@@ -60,10 +60,6 @@ def features_in(folder):
     return Path(f"{folder}.safetensors").read_bytes()
 
 
-def running(name):
-    return next((one for one in jobs().values() if one["name"].startswith(name)), None)
-
-
 def check_refusals():
     assert "not the invitation of an owner" in run(f"{EMBED} --invitation desks.json", status=7)
 
@@ -101,8 +97,8 @@ def check_features(grid):
             killed.kill()
         with grid.worker("w1") as slow, held_in_a_part(slow):
             steady = [grid.enter_context(grid.worker(name)) for name in ("w2", "w3")]
-            status = embed.process.wait()
-        assert status == 0
+            embed.process.wait()
+        embed.expect_success()
         embed.says("leave this machine")
     assert features_in("there") == features_in("here")
     assert not jobs() and not copies()
@@ -140,7 +136,7 @@ def check_sweep_with_masks():
             f'[grid]\nmodel = ["{model}"]\n'
         )
         with Service(model, f"fragtrain sweep masks.toml -o of-{model} {ANNA}") as sweep:
-            assert sweep.process.wait() == 0
+            sweep.expect_success()
             assert ("with their masks" in sweep.log.read_text()) == (model == "unet")
 
 
@@ -159,21 +155,22 @@ def check_sweep_with_small_inputs():
 def check_auto(grid, workers):
     with Service("auto", f"{AUTO} {WORKERS}") as auto:
         with LineByLine(*workers) as held:
-            features = held.run_until(lambda: running("features"), "a job of features")
+            features = held.run_until(lambda: job_of(auto, "features"), "a job of features")
             assert features["state"] != "finished" and auto.runs()
             auto.kill()
             grid.aggregator.kill()
         grid.start_aggregator()
         auto.start()
-        job = until(lambda: running("auto"), "the training")["job"]
+        job = until(lambda: job_of(auto, "auto"), "the training")["job"]
         with LineByLine(*workers) as held:
             held.run_until(lambda: jobs()[job]["closed"] > 0, "a round")
             assert jobs()[job]["state"] == "open" and auto.runs()
             auto.kill()
-            auto.start()
             grid.aggregator.kill()
+        auto.start()
+        auto.says("no answer from")
         grid.start_aggregator()
-        assert auto.process.wait() == 0
+        auto.expect_success()
     assert list(jobs()) == [job], "it has found its job again, and removed the others"
     record = json.loads(Path("model/auto.json").read_text())
     assert "joined with the heads" in [one["chosen"] for one in record["choices"]], record
