@@ -14,12 +14,12 @@ from dataclasses import replace
 from pathlib import Path
 
 import psutil
-from brakes import Brake
+from brakes import Brake, LineByLine
 from fragworker.web import Server, read_invitation
 from garments import MANY, require_garments, write_garments, write_transformer
 from phases import VALUES, write_phases
 from services import Service, until
-from standing_grid import StandingGrid, jobs, run
+from standing_grid import StandingGrid, job_of, jobs, run
 
 from programs import BIN, fragd
 
@@ -120,7 +120,7 @@ def check_features(grid, worker):
         coarse.says("its pip workers only train, and run a single network in 32 bits")
     own_mirror(grid).kill()
     with Service("embed", EMBED) as embed:
-        assert embed.process.wait() == 0
+        embed.expect_success()
         assert "pip" not in embed.log.read_text() and "the rest" not in embed.log.read_text()
     worker.says("features").says("taken")
     grid.aggregator.says("is started again")
@@ -137,21 +137,30 @@ def check_rights():
 
 
 def check_auto(grid, worker):
+    """Either worker could do the whole training alone, while the other starts or ends a task."""
+
+    def has_finished():
+        return job_of(auto, "auto")["state"] == "finished"
+
+    def expect_training():
+        assert not has_finished(), "the training has ended without this worker"
+
     worker.says("joined")
     with grid.worker("native").says("waiting") as native, Service("auto", AUTO) as auto:
-        worker.says(": loss").cut_power()
-        native.kill()
+        with LineByLine(native) as held:
+            held.run_until(lambda: job_of(auto, "auto"), "the training")
+            worker.says(": loss", expect_training).cut_power()
+            native.kill()
         allowed = {"desks": 400, "anna": 400, "ben": 404, "": 401, "wrong": 401}
         assert check_rights() == allowed and rendered_files()
         with Brake(auto.process, "."):
-            # Either could end the job alone before the other has started.
             worker.start()
-            with Brake(worker.says("taken").process, "."):
+            with worker.says("taken", expect_training).held():
                 native.start()
-                native.says("taken")
-            until(lambda: jobs()[max(jobs())]["state"] == "finished", "the end of the job")
+                native.says("taken", expect_training)
+            until(has_finished, "the end of the job")
             assert check_rights() == allowed | {"desks": 404}
-        assert auto.process.wait() == 0
+        auto.expect_success()
     systems = [one["system"] for one in server_of("anna").ask("GET", "/v1/grid").json["workers"]]
     version = run("fragagg --version").split()[1]
     assert [one.rpartition(", ")[2] for one in systems] == [f"libfrag {version}"] * 2, systems

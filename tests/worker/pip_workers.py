@@ -64,6 +64,16 @@ class PipWorker(Service):
                     return one
         return None
 
+    @contextlib.contextmanager
+    def held(self):
+        """A Brake would stop only the process that writes the log."""
+        computing = self.computing()
+        computing.suspend()
+        try:
+            yield
+        finally:
+            computing.resume()
+
     def cut_power(self):
         """Neither of its processes gets the time to give up a task."""
         computing = self.computing()
