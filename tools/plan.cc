@@ -18,9 +18,11 @@
 #include "libfrag/base/text.h"
 #include "libfrag/export/archive/sample_tar.h"
 #include "libfrag/ingest/cut/auto_tile.h"
+#include "libfrag/ingest/cut/group_rule.h"
 #include "libfrag/ingest/cut/tell_skipped.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "libfrag/ingest/survey/surveyed_cut.h"
+#include "libfrag/ingest/table/shown_table.h"
 #include "tools/commands.h"
 #include "tools/split_table.h"
 
@@ -30,6 +32,7 @@ namespace {
 struct PlanOptions {
   std::string input;
   std::string size;
+  std::filesystem::path table_folder;
   std::uint64_t sources = 1;
   bool survey = false;
   bool skip_bad = false;
@@ -214,6 +217,18 @@ void print_plan(const Plan& plan, const Recipe& recipe, bool of_images) {
         << "\nno estimate of disk space and time: all images tried are damaged or too large\n";
 }
 
+// Returns a note.
+std::string write_planned_table(const std::filesystem::path& folder,
+                                const std::filesystem::path& images, const Recipe& recipe) {
+  const GroupRule rule(recipe.group);
+  const SourceScan rows = completed_rows(
+      survey_images(images, recipe, "table", true), [&](const ExaminedSource& source) {
+        return source.group || !rule.is_given() ? source.group : rule.group_of(source.row.name);
+      });
+  return "the table of images is in " + folder.string() + "; " +
+         write_table(folder, cells_of_table(rows, images, recipe), recipe);
+}
+
 void run(PlanOptions& options) {
   const bool is_recipe = std::filesystem::path(options.input).extension() == ".toml";
   if (is_recipe) options.recipe.file = options.input;
@@ -234,6 +249,8 @@ void run(PlanOptions& options) {
     settled = settle_recipe(surveyed.recipe(), surveyed.images());
     plan = plan_folder(surveyed.images(), recipe);
     plan.notes.insert(plan.notes.end(), surveyed.notes().begin(), surveyed.notes().end());
+    if (!options.table_folder.empty())
+      plan.notes.push_back(write_planned_table(options.table_folder, surveyed.images(), recipe));
   } else {
     const AskedRecipe asked(options.recipe.file, options.recipe.keys);
     const auto [width, height] = parse_size(options.size);
@@ -267,11 +284,17 @@ void add_plan(cli::Command& program) {
                       "frag plan --size 2272x1704 --sources 654 --fit inscribed");
   command.argument("input", options->input,
                    "Folder or archive of images, or a recipe file if you give --size");
-  command.option("--size", options->size, "Size of each image in pixels, as in 2272x1704")
-      .value_name("WxH");
+  const cli::Option size =
+      command.option("--size", options->size, "Size of each image in pixels, as in 2272x1704")
+          .value_name("WxH");
   command.option("--sources", options->sources, "Number of images of that size").positive();
   command.flag("--survey", options->survey,
                "Choose classes, splits, files, channels and range by a survey of the images");
+  command
+      .option("--write-table", options->table_folder,
+              "Write the table of images into this folder, to check or correct it")
+      .value_name("DIR")
+      .excludes(size);
   command.flag("--skip-bad", options->skip_bad, "Exit with 0 although images were left out");
   command.flag("--json", options->json, "Print JSON");
   options->recipe.add_to(command);

@@ -28,6 +28,8 @@ constexpr EnvironmentVariables kVariables[] = {
      "Path of bioformats_package.jar, which converts vendor formats (default: use bfconvert)"},
     {"FRAG_ARCHIVE_ENCODING",
      "Code page of the names in an archive that are not UTF-8, such as CP949 (default: a guess)"},
+    {"FRAG_TABLES_STAY_INSIDE",
+     "If set, a table of images may name no file outside their folder; a laboratory sets it"},
     {"PATH", "Folders in which bfconvert, java and libfrag's other programs are looked for"},
     {"SSL_CERT_FILE CURL_CA_BUNDLE", "Certificates of the authorities to trust, as --ca-file"},
     {"SSL_CERT_DIR",

@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <mutex>
 #include <utility>
 
+#include "frag/error.h"
 #include "libfrag/base/given_paths.h"
 
 namespace frag {
@@ -87,6 +89,17 @@ void tell_notes(const std::vector<std::string>& texts, const Notices& notices) {
 
 void tell_warning(const Notice& notice) {
   tell_notice(Event::Kind::warning, notice);
+}
+
+static std::atomic<bool> g_expects_answers = false;
+
+void expect_answers(bool someone_is_there) {
+  g_expects_answers = someone_is_there;
+}
+
+void ask_or_warn(const Notice& question) {
+  if (g_expects_answers) throw Error(Errc::bad_input, question);
+  tell_warning(question);
 }
 
 void tell_left_out(const std::string& image, const Notice& reason) {

@@ -20,6 +20,11 @@ void tell_note(const Notice& notice);
 void tell_note_once(const Notice& notice);
 void tell_notes(const std::vector<std::string>& texts, const Notices& notices = {});
 void tell_warning(const Notice& notice);
+// For a doubt with a safe side. If someone is there to answer, it throws the question as
+// Errc::bad_input. Otherwise it is a warning, and the caller goes on.
+void ask_or_warn(const Notice& question);
+// A program calls this before its work.
+void expect_answers(bool someone_is_there);
 void tell_left_out(const std::string& image, const Notice& reason);
 
 // Keeps the choices, notes, warnings and left-out images that this thread tells while it exists.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "libfrag/base/option_names.h"
+#include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 
 namespace frag {
@@ -20,15 +21,26 @@ Notice::Notice(std::string its_kind, std::string its_statement, Remedy its_remed
       figures(std::move(its_figures)) {}
 
 std::string Notice::text() const {
-  if (remedy.words.empty()) return statement;
-  std::vector<std::string> settings;
-  settings.reserve(remedy.settings.size());
-  for (const auto& [option, value] : remedy.settings)
-    settings.push_back(spelled("--" + option, value));
-  std::string advice = remedy.words;
+  const auto options = [](const std::vector<Remedy::Setting>& settings, const char* between) {
+    std::vector<std::string> words;
+    words.reserve(settings.size());
+    for (const auto& [option, value] : settings) words.push_back(spelled("--" + option, value));
+    return join(words, between);
+  };
+  std::string text = statement, advice = remedy.words;
   if (const std::size_t at = advice.find("{}"); at != std::string::npos)
-    advice.replace(at, 2, join(settings, " or "));
-  return statement + "; " + advice;
+    advice.replace(at, 2, options(remedy.settings, " or "));
+  if (!advice.empty()) text += "; " + advice;
+  for (std::size_t number = 0; const Answer& answer : answers) {
+    text += "\n  " + std::to_string(++number) + ". " + answer.text + ":\n    " + command;
+    if (command.empty()) {
+      text += options(answer.settings, " ");
+      continue;
+    }
+    for (const auto& [option, value] : answer.settings)
+      text += " --" + option + " " + shell_word(value);
+  }
+  return text;
 }
 
 Notice Notice::after(const std::string& words) const {
@@ -53,14 +65,20 @@ Notice Notices::of(const std::string& text) const {
 }
 
 Json to_json(const Notice& notice) {
-  Json settings = Json::array();
-  for (const auto& [option, value] : notice.remedy.settings)
-    settings.push_back({{"option", option}, {"value", value}});
-  return {{"kind", notice.kind},
-          {"statement", notice.statement},
-          {"remedy", notice.remedy.words},
-          {"settings", std::move(settings)},
-          {"figures", notice.figures}};
+  const auto listed = [](const std::vector<Remedy::Setting>& settings) {
+    Json all = Json::array();
+    for (const auto& [option, value] : settings)
+      all.push_back({{"option", option}, {"value", value}});
+    return all;
+  };
+  Json json{{"kind", notice.kind},
+            {"statement", notice.statement},
+            {"remedy", notice.remedy.words},
+            {"settings", listed(notice.remedy.settings)},
+            {"figures", notice.figures}};
+  for (const Notice::Answer& answer : notice.answers)
+    json["answers"].push_back({{"text", answer.text}, {"settings", listed(answer.settings)}});
+  return json;
 }
 
 Json to_json(const Notices& notices) {
@@ -73,13 +91,20 @@ Json to_json(const Notices& notices) {
 }
 
 Notice notice_from_json(const Json& json, const std::string& what) {
-  Remedy remedy{json_get<std::string>(json, "remedy", what)};
-  for (const Json& one : json_get<std::vector<Json>>(json, "settings", what)) {
-    remedy.settings.push_back(
-        {json_get<std::string>(one, "option", what), json_get<std::string>(one, "value", what)});
-  }
-  return {json_get<std::string>(json, "kind", what), json_get<std::string>(json, "statement", what),
-          std::move(remedy), json_get<std::map<std::string, double>>(json, "figures", what)};
+  const auto text = [&](const Json& in, const char* key) {
+    return json_get<std::string>(in, key, what);
+  };
+  const auto settings = [&](const Json& in) {
+    std::vector<Remedy::Setting> all;
+    for (const Json& one : json_get<std::vector<Json>>(in, "settings", what))
+      all.push_back({text(one, "option"), text(one, "value")});
+    return all;
+  };
+  Notice notice(text(json, "kind"), text(json, "statement"), {text(json, "remedy"), settings(json)},
+                json_get<std::map<std::string, double>>(json, "figures", what));
+  for (const Json& one : json_get_or(json, "answers", std::vector<Json>(), what))
+    notice.answers.push_back({text(one, "text"), settings(one)});
+  return notice;
 }
 
 }  // namespace frag

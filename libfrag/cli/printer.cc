@@ -6,6 +6,8 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <map>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -39,6 +41,15 @@ std::string bar_line(const Event& event) {
                   is_known && size.ws_col >= kLeastColumns ? size.ws_col - kEllipsis : line.size());
 }
 
+// Reasons that differ only in names of files and in numbers are one.
+std::string fate_of(const Event& left_out) {
+  std::vector<std::string> words = split_text(left_out.reason, ' ');
+  std::erase_if(words, [](const std::string& word) {
+    return word.find_first_of("0123456789/._") != std::string::npos;
+  });
+  return join(words, " ");
+}
+
 Json or_null(const std::optional<double>& number) {
   return number ? Json(*number) : Json();
 }
@@ -48,9 +59,38 @@ Json or_null(const std::optional<double>& number) {
 Printer::Printer(PrintStyle style)
     : style_(std::move(style)), listener_([this](const Event& event) { print(event); }) {}
 
+Printer::~Printer() {
+  print_left_out();
+}
+
+void Printer::print_left_out() {
+  constexpr std::size_t kMostNamed = 10, kExamples = 3;
+  std::map<std::string, std::vector<const Event*>> by_fate;
+  for (const Event& one : left_out_) by_fate[fate_of(one)].push_back(&one);
+  for (const Event& one : left_out_) {
+    const std::vector<const Event*>& alike = by_fate[fate_of(one)];
+    std::string line = one.text;
+    if (alike.size() > kMostNamed) {
+      if (&one != alike.front()) continue;
+      line = "left out " + count_of(alike.size(), "image") + " (";
+      for (const Event* example : std::span(alike).first(kExamples))
+        line += example->subject + ", ";
+      line += "...) for one reason, as the first: " + one.reason;
+    }
+    clear_bar();
+    write_to_errors(printable(line) + "\n");
+    logged_ = Clock::now();
+  }
+  left_out_.clear();
+}
+
 void Printer::print(const Event& event) {
   if (event.kind == Event::Kind::progress && !style_.shows_progress) return;
   if (style_.as_json) return write_to_errors(printable(json_text(to_json(event))) + "\n");
+  if (event.kind == Event::Kind::left_out) return left_out_.push_back(event);
+  constexpr std::chrono::seconds kLongestWait(10);
+  if (event.kind != Event::Kind::progress || Clock::now() - logged_ > kLongestWait)
+    print_left_out();
   if (event.kind == Event::Kind::progress) return print_progress(event);
   if (event.is_detail && !style_.shows_details) return;
   clear_bar();

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "frag/events.h"
 #include "libfrag/base/json.h"
@@ -27,6 +28,7 @@ struct PrintStyle {
 class Printer {
  public:
   explicit Printer(PrintStyle style = {});
+  ~Printer();
 
   // Change it only while no other thread tells events.
   PrintStyle& style() { return style_; }
@@ -35,11 +37,13 @@ class Printer {
   using Clock = std::chrono::steady_clock;
 
   void print(const Event& event);
+  void print_left_out();
   void print_progress(const Event& event);
   void clear_bar();
 
   PrintStyle style_;
   bool shows_bar_ = false;
+  std::vector<Event> left_out_;              // held back, since more with the same fate may follow
   Clock::time_point logged_ = Clock::now();  // the last line of any kind
   const Listener listener_;                  // last, so that it ends first
 };

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
 #include <iostream>
 #include <optional>
@@ -96,6 +97,16 @@ std::optional<std::size_t> place_of_command(const CommandSpec& program,
   return std::nullopt;
 }
 
+[[noreturn]] void replace_process(const std::string& file, std::vector<std::string> words) {
+  std::vector<char*> pointers;
+  pointers.reserve(words.size() + 1);
+  for (std::string& word : words) pointers.push_back(word.data());
+  pointers.push_back(nullptr);
+  throw_if_stopped();
+  ::execv(file.c_str(), pointers.data());
+  throw_errno("start", file);
+}
+
 // Replaces this process if the command belongs to another program. Options before the command move
 // behind it, because that program may know them only there.
 void pass_on_if_foreign(const CommandSpec& program, std::vector<std::string> words) {
@@ -110,13 +121,35 @@ void pass_on_if_foreign(const CommandSpec& program, std::vector<std::string> wor
   if (words[1] != "help" && words[1] != "--complete")
     std::rotate(words.begin() + 1, name, name + 1);
   if (program.name == "frag") words.front() = program.name;  // as name_of_trainer() expects it
-  std::vector<char*> pointers;
-  pointers.reserve(words.size() + 1);
-  for (std::string& word : words) pointers.push_back(word.data());
-  pointers.push_back(nullptr);
-  throw_if_stopped();
-  ::execv(other.c_str(), pointers.data());
-  throw_errno("start", other);
+  replace_process(other, std::move(words));
+}
+
+// A job in the background would be stopped by reading.
+bool is_someone_there(const PrintStyle& style) {
+  return !style.as_json && ::isatty(STDERR_FILENO) == 1 && ::tcgetpgrp(STDIN_FILENO) == ::getpgrp();
+}
+
+// Starts the command again with the settings of the answer. Returns if there is none.
+void ask_at_terminal(const Notice& question, std::vector<std::string> words) {
+  std::cerr << question.statement << "\n";
+  for (std::size_t number = 0; const Notice::Answer& answer : question.answers)
+    std::cerr << "  " << ++number << ". " << answer.text << "\n";
+  std::signal(SIGINT, SIG_DFL);  // the work has ended, and the handler would not end the waiting
+  std::signal(SIGTERM, SIG_DFL);
+  std::int64_t chosen = 0;
+  for (std::string line; chosen < 1 || chosen > std::ssize(question.answers);
+       chosen = parse_integer(trimmed(line)).value_or(0)) {
+    std::cerr << "Type a number, or only Enter to stop: " << std::flush;
+    if (!std::getline(std::cin, line) || trimmed(line).empty()) return;
+  }
+  std::cerr << "Next time, run: " << typed_command();
+  for (const auto& [option, value] :
+       question.answers[static_cast<std::size_t>(chosen) - 1].settings) {
+    words.insert(std::ranges::find(words, "--"), {"--" + option, value});
+    std::cerr << " --" << option << " " << shell_word(value);
+  }
+  std::cerr << "\n" << std::flush;
+  replace_process(std::filesystem::read_symlink("/proc/self/exe"), std::move(words));
 }
 
 std::string g_typed_command;
@@ -156,7 +189,15 @@ int run(Command& command, const std::vector<std::string>& words, SafeOutput& out
     for (const CommandSpec* one : chosen) {
       if (one->before) one->before();
     }
+    expect_answers(is_someone_there(style));
     if (chosen.back()->action) chosen.back()->action();
+  } catch (const Error& error) {
+    Notice question = error.notice();
+    if (question.answers.empty()) throw;
+    output.flush();
+    if (is_someone_there(style)) ask_at_terminal(question, words);
+    if (question.command.empty()) question.command = g_typed_command;
+    throw Error(error.code(), question);
   } catch (const HelpWanted& wanted) {
     std::cout << help_text(*wanted.command, help_width(), wanted.is_short);
   } catch (const VersionWanted&) {

@@ -32,7 +32,7 @@ struct Packing;
 struct Tables {
   std::string parent;                // id of the dataset this one was derived from; empty for none
   Decoder decoder = kNewestDecoder;  // of the source images
-  Splitter splitter = kNewestSplitter;  // of added images
+  Splitter splitter = Splitter::v2;  // of added images
   Recipe recipe;
   std::vector<std::string> classes;
   std::vector<Angle> angles;

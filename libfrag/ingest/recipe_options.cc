@@ -139,6 +139,8 @@ void RecipeOptions::add_to(cli::Command& command,
         .value_name("TEXT")
         .group("Recipe");
   };
+  add_of_labels("table", kHelpOfTable);
+  add_of_labels("region", kHelpOfRegion);
   add_of_labels("columns",
                 "Columns of the table of --labels, as in path=File,class=Grade,group=Patient; "
                 "group= uses none (default: by their names)");

@@ -21,6 +21,13 @@ inline constexpr std::array<std::string_view, 5> kKeysOfReading{"channels", "pag
 // Adds their options, with the default "as in training". `keys` must outlive `command`.
 void add_options_of_reading(cli::Command& command, std::vector<KeyText>& keys);
 
+inline constexpr const char* kHelpOfTable =
+    "Table with a row for each image, as --write-table writes it; nothing is guessed then. If the "
+    "file does not exist, it is written for you to fill in";
+inline constexpr const char* kHelpOfRegion =
+    "Masks or outlines of the region in which the labels are valid, as in 'roi/{stem}.png' "
+    "(default: whole images)";
+
 struct RecipeOptions {
   // Adds --recipe and one option per key: min_detail becomes --min-detail. This object must outlive
   // `command`.

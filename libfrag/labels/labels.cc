@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "libfrag/base/environment.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/unicode.h"
@@ -22,6 +23,7 @@
 #include "libfrag/labels/tables/folder_tables.h"
 #include "libfrag/labels/tables/label_table.h"
 #include "libfrag/labels/tables/table_file.h"
+#include "libfrag/labels/tables/table_paths.h"
 
 namespace frag {
 namespace {
@@ -71,19 +73,27 @@ bool is_in_store(const std::string& name, const std::vector<std::string>& names)
          is_below(name, names, {std::string("/") + kDatasetFile, std::string("/") + kJournalFile});
 }
 
+bool has_ome_ending(const std::string& name) {
+  return without_image_extension(name).size() + lower_extension(name).size() < name.size();
+}
+
 class Scanner {
  public:
   Scanner(const fs::path& images, const LabelRule& rule, const ScanOptions& options)
-      : images_(images), rule_(rule), options_(options) {
+      : images_(images),
+        rule_(rule),
+        options_(options),
+        table_(rule.table.empty() ? rule.file : rule.table) {
     for (const std::string& name : rule.classes) classes_.insert(normal_form(name));
-    if (!rule.expression.empty()) expression_ = std::make_unique<PathRule>(rule.expression);
+    if (!rule.expression.empty() && (rule.table.empty() || !rule.places_files()))
+      expression_ = std::make_unique<PathRule>(rule.expression);
     if (!options.exclude.empty()) exclude_.emplace(normal_form(options.exclude));
   }
 
   SourceScan run() {
     const FolderWalk walk = walk_folder(images_, rule_.mask, options_.all_links);
     take_passed(walk.passed);
-    if (rule_.from == LabelsFrom::csv) {
+    if (rule_.has_rows()) {
       take_table(walk.files);
     } else {
       take_files(walk.files);
@@ -93,6 +103,7 @@ class Scanner {
     std::stable_sort(scan_.left_out.begin(), scan_.left_out.end(),
                      [](const LeftOut& a, const LeftOut& b) { return a.name < b.name; });
     require_some();
+    find_shared_labels();
     for (const Notice& note : notes_on_folders(rule_, walk, scan_))
       scan_.notes.push_back(scan_.notices.add(note));
     return std::move(scan_);
@@ -105,6 +116,10 @@ class Scanner {
  private:
   bool is_excluded(const std::string& name) const {
     return exclude_ && RE2::PartialMatch(normal_form(name), *exclude_);
+  }
+
+  bool is_sidecar(const std::string& name) const {
+    return sidecars_.contains(name) || sidecars_.contains(name.substr(0, name.rfind('/') + 1));
   }
 
   void leave_out(const std::string& name, LeftOutFor reason, const std::string& text) {
@@ -130,13 +145,14 @@ class Scanner {
   // `names` are those of all files.
   FileKind kind_of(const std::string& name, const std::vector<std::string>& names) const {
     if (is_excluded(name)) return {FileKind::side_file, kExcluded};
-    if (rule_.from == LabelsFrom::set) {
+    if (rule_.from == LabelsFrom::set && rule_.table.empty()) {
       if (is_set_file(name)) return {};
       return {FileKind::side_file, "not the name of an image set"};
     }
     if (is_below(name, names, {"/weights.safetensors"}))
       return {FileKind::side_file, "part of a trained network"};
     if (is_sheet_of_model(name, names)) return {FileKind::side_file, "part of a trained network"};
+    if (is_of_result(name, names)) return {FileKind::side_file, kOfResult};
     if (is_in_store(name, names))
       return {FileKind::side_file, "part of a whole slide or a dataset"};
     if (looks_like_image(name)) return {};
@@ -148,9 +164,9 @@ class Scanner {
 
   // Records a file that is not an image.
   void pass_over(const std::string& name, const FileKind& kind) {
-    if (name == rule_.file || sidecars_.contains(name)) return;
+    if (name == table_ || is_sidecar(name)) return;
     // A table says itself which files are images.
-    const bool unexpected = kind.is == FileKind::other && rule_.from != LabelsFrom::csv;
+    const bool unexpected = kind.is == FileKind::other && !rule_.has_rows();
     scan_.passed.push_back({printable(name), kind.reason, unexpected});
   }
 
@@ -183,12 +199,12 @@ class Scanner {
          at != names.end() && at->starts_with(folder); ++at)
       within.push_back(at->substr(folder.size()));
     const fs::path path = images_ / file;
-    if (!fs::exists(path) && fs::is_regular_file(rule_.file)) {
+    if (!fs::exists(path) && fs::is_regular_file(table_)) {
       throw Error(
           Errc::not_found,
           path.string() +
               ": no such file; the table's path counts from the folder of images, so write " +
-              fs::relative(rule_.file, images_).string());
+              fs::relative(table_, images_).string());
     }
     const TableContext context{
         options_.decoder,
@@ -198,7 +214,8 @@ class Scanner {
           return kind_of(folder + name, names).is == FileKind::image;
         },
         options_.other_columns,
-        options_.not_groups};
+        options_.not_groups,
+        options_.needs_labels};
     return parse_label_table(read_file(path, kMaxTableBytes), path.string(), rule_, context);
   }
 
@@ -206,12 +223,12 @@ class Scanner {
     const auto read = [&](const std::string& folder, const std::string& file) {
       return read_label_table(folder, file, names);
     };
-    LabelTable table = names_several_tables(rule_.file)
-                           ? join_folder_tables(rule_.file, names, read)
-                           : read("", rule_.file);
+    LabelTable table = rule_.table.empty() && names_several_tables(table_)
+                           ? join_folder_tables(table_, names, read)
+                           : read("", table_);
     for (const std::string& note : table.notes)
-      scan_.notes.push_back(scan_.notices.add(table.notices.of(note).after(rule_.file + ": ")));
-    if (!table.about_groups.empty()) scan_.about_groups = rule_.file + ": " + table.about_groups;
+      scan_.notes.push_back(scan_.notices.add(table.notices.of(note).after(table_ + ": ")));
+    if (!table.about_groups.empty()) scan_.about_groups = table_ + ": " + table.about_groups;
     scan_.other_columns = table.other_columns;
     scan_.guessed_group = table.guessed_group;
     return table;
@@ -223,9 +240,11 @@ class Scanner {
         unlabelled.begin(), unlabelled.end(), name,
         [](const LabelRow& one, const std::string& path) { return one.path < path; });
     if (row == unlabelled.end() || row->path != name)
-      return leave_out(name, LeftOutFor::unlisted, rule_.file + " does not list it");
+      return leave_out(name, LeftOutFor::unlisted, table_ + " does not list it");
+    if (!row->not_used.empty()) return scan_.passed.push_back({name, row->not_used, false, true});
     leave_out(name, LeftOutFor::unlisted,
-              rule_.file + ":" + std::to_string(row->line) + " gives it no class");
+              table_ + ":" + std::to_string(row->line) + " gives it no class");
+    scan_.left_out.back().has_row = true;
   }
 
   // `names` and rows are both sorted, so one pass over the two finds missing and unlisted files.
@@ -233,17 +252,29 @@ class Scanner {
     const LabelTable table = read_label_tables(names);
     const std::vector<LabelRow>& rows = table.rows;
     scan_.files.reserve(rows.size());
+    for (const std::vector<LabelRow>* some : {&rows, &table.unlabelled, &table.bad}) {
+      for (const LabelRow& row : *some) {
+        for (const std::string& file : split_text(row.labels + "|" + row.region, '|'))
+          sidecars_.insert(fs::path(file).lexically_normal());
+        sidecars_.insert(row.channels.begin(), row.channels.end());
+        if (!rule_.region.empty()) sidecars_.insert(sidecar_name(rule_.region, row.path));
+      }
+    }
+    sidecars_.erase("");
+    for (const LabelRow& row : table.unlabelled) {
+      if (!row.not_used.empty()) sidecars_.erase(row.path);
+    }
     std::set<std::string> of_bad_rows;
     for (const LabelRow& row : table.bad) {
       of_bad_rows.insert(row.path);
       if (is_excluded(row.path)) continue;
-      leave_out(row.path.empty() ? rule_.file : row.path, LeftOutFor::bad_row,
-                rule_.file + ":" + std::to_string(row.line) + ": " + row.problem);
+      leave_out(row.path.empty() ? table_ : row.path, LeftOutFor::bad_row,
+                table_ + ":" + std::to_string(row.line) + ": " + row.problem);
     }
     auto next = names.begin();
     const auto pass = [&] {
       const FileKind kind = kind_of(*next, names);
-      if (kind.is != FileKind::image) {
+      if (kind.is != FileKind::image || is_sidecar(*next)) {
         pass_over(*next, kind);
       } else if (!of_bad_rows.contains(*next)) {
         leave_out_unlisted(*next, table.unlabelled);
@@ -259,13 +290,13 @@ class Scanner {
       // folder.
       const bool there = walked || fs::is_regular_file(images_ / path);
       if (!there) {
-        leave_out(path, LeftOutFor::missing,
-                  rule_.file + ":" + std::to_string(rows[i].line) +
-                      " lists it, but the file does not exist");
+        leave_out(
+            path, LeftOutFor::missing,
+            table_ + ":" + std::to_string(rows[i].line) + " lists it, but the file does not exist");
         scan_.left_out.back().group = rows[i].group;
       }
       for (; i < rows.size() && rows[i].path == path; ++i) {
-        if (there) add(path, rows[i]);
+        if (there) add_row(rows[i]);
         if (!there && rows[i].group != scan_.left_out.back().group)
           scan_.left_out.back().group = "";
       }
@@ -275,19 +306,66 @@ class Scanner {
       return file.text != kExcluded &&
              std::ranges::binary_search(rows, file.name, {}, &LabelRow::path);
     });
+    const auto set_aside = std::ranges::count(scan_.passed, true, &PassedOver::has_row);
+    if (set_aside > 0)
+      scan_.notes.push_back(table_ + ": the column " + kNotUsed + " leaves out " +
+                            count_of(static_cast<std::uint64_t>(set_aside), "image"));
+  }
+
+  void add_row(const LabelRow& row) {
+    const auto lacks = [&](LeftOutFor reason, const std::string& what) {
+      leave_out(row.path, reason, table_ + ":" + std::to_string(row.line) + ": " + what);
+    };
+    const auto exists = [this](const std::string& file) {
+      std::error_code absent;
+      return !file.empty() && fs::exists(images_ / file, absent);
+    };
+    const std::string named = "|" + row.labels + "|" + row.region + "|" + join(row.channels, "|");
+    if (stays_inside_ &&
+        (named.find("|/") != std::string::npos || named.find("..") != std::string::npos))
+      return lacks(LeftOutFor::bad_row, "it names a file outside the folder of images");
+    const auto channel = std::ranges::find_if_not(row.channels, exists);
+    if (channel != row.channels.end())
+      return lacks(LeftOutFor::bad_field, "a channel has no file: " + in_quotes(*channel));
+    if (row.labels.empty()) return add(row.path, row);
+    const std::vector<std::string> files = split_text(row.labels, '|');
+    const auto first = std::ranges::find_if(files, exists);
+    const auto absent = std::ranges::find_if(
+        files, [&](const std::string& file) { return !file.empty() && !exists(file); });
+    if (first == files.end() || absent != files.end())
+      return lacks(LeftOutFor::no_labels, "its label file does not exist: " +
+                                              (absent == files.end() ? row.labels : *absent) +
+                                              " (the path counts from the folder of images)");
+    add(row.path, row, images_ / *first);
+  }
+
+  void find_shared_labels() {
+    if (rule_.from != LabelsFrom::geojson) return;
+    std::map<fs::path, std::set<std::string_view>> served;
+    std::map<std::pair<fs::path, fs::path>, std::set<std::string_view>> namesakes;
+    for (const LabelledFile& file : scan_.files) {
+      served[file.labels].insert(file.name);
+      namesakes[{file.labels, file.path.filename()}].insert(file.name);
+    }
+    for (LabelledFile& file : scan_.files) {
+      file.has_namesake = namesakes[{file.labels, file.path.filename()}].size() > 1;
+      file.shares_labels = rule_.table.empty() ? !is_per_source(rule_.annotations)
+                                               : served[file.labels].size() > 1 &&
+                                                     file.labels.extension() != ".geojson";
+    }
   }
 
   void take_with_sidecars(const std::vector<std::string>& candidates) {
     const std::string& pattern = rule_.from == LabelsFrom::mask ? rule_.mask : rule_.annotations;
     for (const std::string& name : candidates) {
       for (std::string& own : sidecar_names(pattern, name)) sidecars_.insert(std::move(own));
+      if (has_ome_ending(name)) sidecars_.insert(existing_sidecar(images_, pattern, name));
+      if (!rule_.region.empty()) sidecars_.insert(existing_sidecar(images_, rule_.region, name));
     }
     sidecars_.erase("");
     std::map<std::string, std::string> owner;
-    std::map<std::pair<fs::path, fs::path>, int> namesakes;  // by file of labels and name
     for (const std::string& name : candidates) {
-      if (sidecars_.contains(name) || sidecars_.contains(name.substr(0, name.rfind('/') + 1)))
-        continue;
+      if (is_sidecar(name)) continue;
       const std::string existing = existing_sidecar(images_, pattern, name);
       const std::string sidecar = existing.empty() ? sidecar_names(pattern, name)[0] : existing;
       if (sidecar.empty()) {
@@ -295,7 +373,6 @@ class Scanner {
         continue;
       }
       const auto [other, fresh] = owner.emplace(sidecar, name);
-      ++namesakes[{images_ / sidecar, fs::path(name).filename()}];
       if (!fresh && is_per_source(pattern)) {
         throw Error(Errc::bad_input,
                     sidecar + " would have the labels of both " + other->second + " and " + name +
@@ -313,8 +390,6 @@ class Scanner {
       }
     }
     note_unused_patterns();
-    for (LabelledFile& file : scan_.files)
-      file.has_namesake = namesakes[{file.labels, file.path.filename()}] > 1;
   }
 
   void note_unused_patterns() {
@@ -361,8 +436,22 @@ class Scanner {
     file.page = row.page;
     file.box = row.box;
     file.labels = std::move(labels);
-    if (rule_.from == LabelsFrom::mask)
+    if (row.labels.find('|') != std::string::npos) {
+      for (const std::string& mask : split_text(row.labels, '|'))
+        file.class_masks.push_back(mask.empty() ? fs::path() : images_ / mask);
+    } else if (rule_.from == LabelsFrom::mask && rule_.table.empty()) {
       file.class_masks = class_masks_of(images_, rule_.mask, name);
+    }
+    for (const std::string& channel : row.channels) file.channel_files.push_back(images_ / channel);
+    if (const std::string region = row.region.empty() ? rule_.region : row.region;
+        !region.empty()) {
+      const std::string found =
+          row.region.empty() ? existing_sidecar(images_, region, name) : region;
+      file.region = images_ / found;
+      if (!fs::is_regular_file(file.region))
+        return leave_out(name, LeftOutFor::no_labels,
+                         "the file of its region does not exist: " + sidecar_name(region, name));
+    }
     file.micrometres_per_pixel = row.micrometres_per_pixel;
     file.others = row.others;
     scan_.files.push_back(std::move(file));
@@ -388,8 +477,8 @@ class Scanner {
   }
 
   std::string class_of(const std::string& name, const LabelRow& row, const PathParts& parts) const {
+    if (rule_.has_rows()) return rule_.within_sources() ? "" : row.class_name;
     if (rule_.from == LabelsFrom::path) return parts.class_name;
-    if (rule_.from == LabelsFrom::csv) return row.class_name;
     if (rule_.from != LabelsFrom::folder) return {};
     const std::size_t slash = name.find('/');
     return slash == std::string::npos ? std::string() : normal_form(name.substr(0, slash));
@@ -398,7 +487,9 @@ class Scanner {
   void require_some() const {
     if (!scan_.files.empty()) return;
     std::string why = images_.string();
-    if (rule_.from == LabelsFrom::folder) {
+    if (!rule_.table.empty()) {
+      why += ": no row of " + table_ + " has both an image and its " + title_of_labels(rule_.from);
+    } else if (rule_.from == LabelsFrom::folder) {
       why +=
           ": there are no images in class folders; put the images of each class into their own "
           "folder, as in " +
@@ -421,6 +512,8 @@ class Scanner {
   const fs::path& images_;
   const LabelRule& rule_;
   const ScanOptions options_;
+  const std::string table_;
+  const bool stays_inside_ = !environment("FRAG_TABLES_STAY_INSIDE").empty();
   std::set<std::string> classes_;  // in normal form
   std::unique_ptr<const PathRule> expression_;
   std::optional<RE2> exclude_;
@@ -445,7 +538,10 @@ std::string existing_sidecar(const fs::path& images, const std::string& pattern,
                                : fs::is_regular_file(images / sidecar, absent))
       return sidecar;
   }
-  return {};
+  if (!has_ome_ending(name) || patterns_in(pattern).size() > 1) return {};
+  const std::string plain = without_image_extension(name) + name.substr(name.rfind('.'));
+  std::error_code absent;
+  return fs::exists(images / plain, absent) ? "" : existing_sidecar(images, pattern, plain);
 }
 
 std::vector<fs::path> class_masks_of(const fs::path& images, const std::string& pattern,
@@ -454,6 +550,15 @@ std::vector<fs::path> class_masks_of(const fs::path& images, const std::string& 
   for (const std::string& sidecar : sidecar_names(pattern, name))
     masks.push_back(sidecar.empty() ? fs::path() : images / sidecar);
   return masks.size() > 1 ? masks : std::vector<fs::path>();
+}
+
+bool is_of_result(const std::string& name, const std::vector<std::string>& files) {
+  static const RE2 kKeptPicture(R"(^(.*/)[^/]+/[0-9a-f]{32}\.\w+$)");
+  const auto has = [&](const std::string& file) { return std::ranges::binary_search(files, file); };
+  const std::string folder = name.substr(0, name.rfind('/') + 1);
+  std::string result;
+  return (has(folder + "study.json") && has(folder + "specimens.csv")) ||
+         (RE2::FullMatch(name, kKeptPicture, &result) && has(result + "result.json"));
 }
 
 bool is_sheet_of_model(const std::string& name, const std::vector<std::string>& files) {

@@ -38,6 +38,8 @@ struct LabelledFile {
   bool has_namesake = false;  // an image in another folder has its name and its file of outlines
   // If each class has a mask of its own: all of them, also missing ones. `labels` is one of them.
   std::vector<std::filesystem::path> class_masks{};
+  bool shares_labels = false;      // that file lists the outlines of several images
+  std::filesystem::path region{};  // in which its labels are valid; empty: everywhere
 };
 
 // Why an image that exists, or that a table lists, is not a source.
@@ -68,8 +70,9 @@ inline bool is_fault(LeftOutFor reason) {
 struct LeftOut {
   std::string name;  // relative to the image folder
   LeftOutFor reason = LeftOutFor::unlisted;
-  std::string text;     // the reason for people, and what to do
-  std::string group{};  // of a missing file, if all its rows state the same
+  std::string text;      // the reason for people, and what to do
+  std::string group{};   // of a missing file, if all its rows state the same
+  bool has_row = false;  // it is unlisted, because its row has no class
 };
 
 // A file that is not an image, or is hidden.
@@ -78,6 +81,7 @@ struct PassedOver {
   std::string text;  // the reason
   // It may be meant as an image: neither hidden nor usual next to images.
   bool unexpected = false;
+  bool has_row = false;  // the table of images gives the reason
 };
 
 struct SourceScan {
@@ -99,12 +103,13 @@ struct ScanOptions {
   std::vector<std::string> not_groups{};  // titles that are not guessed to be the group
   std::string exclude{};                  // as in a recipe
   bool all_links = false;                 // as for walk_folder()
+  bool needs_labels = true;               // else every row of a table of images counts
 };
 
 // The sources in the folder `images` under `rule`, which must be valid. Hidden files and folders
 // and files that are not images (see image_files.h) are passed over, and masks are not sources;
-// with a table, exactly the files that it lists are sources. Symbolic links to folders are followed
-// as `options` say.
+// with a table, exactly the files that it lists are sources. A table of images replaces the rest of
+// the rule. Symbolic links to folders are followed as `options` say.
 //
 // Errc::not_found if `images` is not a folder or the table is missing; Errc::bad_input if no source
 // remains, the table is malformed, a path captures an invalid class or split, or two sources would
@@ -112,7 +117,8 @@ struct ScanOptions {
 SourceScan scan_sources(const std::filesystem::path& images, const LabelRule& rule,
                         const ScanOptions& options = {});
 
-// The first of the sidecar_names() that exists in `images`; empty if none does.
+// The first of the sidecar_names() that exists in `images`; empty if none does. For "a.ome.tif",
+// the stem may also be "a".
 std::string existing_sidecar(const std::filesystem::path& images, const std::string& pattern,
                              const std::string& name);
 // As LabelledFile::class_masks.
@@ -123,6 +129,10 @@ std::vector<std::filesystem::path> class_masks_of(const std::filesystem::path& i
 // `fragtrain auto` writes this figure before its weights, and its folder may lie among the images.
 inline constexpr const char* kModelSheet = "survey.png";
 bool is_sheet_of_model(const std::string& name, const std::vector<std::string>& files);
+
+// Whether `predict --result` or `study` has written it.
+inline constexpr const char* kOfResult = "part of a result or a study";
+bool is_of_result(const std::string& name, const std::vector<std::string>& files);
 
 // Those of `files`, the sorted names of a walk, that are images and can be sources.
 std::vector<std::string> images_among(const std::filesystem::path& images,

@@ -93,7 +93,7 @@ std::string note_on_unlisted(const SourceScan& scan) {
 std::vector<Notice> notes_on_folders(const LabelRule& rule, const FolderWalk& walk,
                                      const SourceScan& scan) {
   std::vector<Notice> notes;
-  if (rule.from == LabelsFrom::folder)
+  if (rule.from == LabelsFrom::folder && rule.table.empty())
     notes = {note_on_single_class(scan), note_on_empty(walk, scan)};
   notes.emplace_back(note_on_formats(scan));
   std::erase(notes, Notice());

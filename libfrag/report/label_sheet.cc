@@ -17,7 +17,7 @@
 namespace frag {
 namespace {
 
-constexpr std::size_t kSheetColumns = 4, kSheetImages = 12, kLegendRows = 16, kToldClasses = 6;
+constexpr std::size_t kSheetColumns = 4, kSheetImages = 12, kLegendRows = 16, kToldClasses = 24;
 constexpr std::int64_t kSheetCell = 232, kSheetGap = 12, kSheetLine = 22;
 constexpr Colour kSheetInk{40, 40, 40}, kUnlabelledGrey{200, 200, 200};
 
@@ -56,7 +56,9 @@ class SheetDrawer {
            " %";
   }
   std::string entry_of(std::size_t i) const {
-    return one_line(classes_[i], 40) + " " + percent_of(amounts_[i]);
+    const std::string count = " (" + format_count(static_cast<std::uint64_t>(amounts_[i])) + ")";
+    return one_line(classes_[i], 40) + " " + percent_of(amounts_[i]) +
+           (catalog_.recipe().labels.within_sources() ? "" : count);
   }
 
   Image small_picture(std::uint32_t source) const {

@@ -72,7 +72,10 @@ Json labels_for_all(const Project& project, const std::string& folder, std::int6
   Settings of_root;
   of_root.keys["labels"] = labels;
   LabelRule rule = of_root.recipe().labels;
-  if (rule.from == LabelsFrom::csv)
+  if (!rule.table.empty() && depth > 0)
+    throw Error(Errc::usage, rule.table + " describes only " + folder +
+                                 "; choose the whole project, and make a table for that");
+  if (rule.from == LabelsFrom::csv && rule.table.empty())
     rule.file = with_other_tables(rule, folder, list_images(project.root(), {}).at("tables"));
   if (depth == 0) return to_json(rule);
   if (rule.from == LabelsFrom::folder && rule.expression.empty()) {
@@ -80,7 +83,7 @@ Json labels_for_all(const Project& project, const std::string& folder, std::int6
     rule.expression = "^(?:[^/]+/){0}(?P<class>[^/]+)/";
   }
   if (!rule.expression.empty()) rule.expression = deeper_expression(rule.expression, depth);
-  for (std::string* pattern : {&rule.mask, &rule.annotations}) {
+  for (std::string* pattern : {&rule.mask, &rule.annotations, &rule.region}) {
     if (!pattern->empty()) *pattern = deeper_pattern(*pattern, depth);
   }
   return to_json(rule);

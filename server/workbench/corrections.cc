@@ -21,7 +21,7 @@ std::string column_of_classes(const LabelRule& rule) {
 
 std::string origin_of_classes(const LabelRule& rule, const std::string& folder) {
   std::string origin = rule.from == LabelsFrom::path ? rule.expression : name_of(rule.from);
-  if (rule.from == LabelsFrom::csv) origin = rule.file + column_of_classes(rule);
+  if (rule.from == LabelsFrom::csv) origin = labels_text(rule) + column_of_classes(rule);
   return folder == "." ? origin : origin + std::string(kInFolder) + folder;
 }
 

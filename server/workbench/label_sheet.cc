@@ -10,6 +10,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
 #include "libfrag/ingest/cut/channel_files.h"
+#include "libfrag/labels/image_table.h"
 #include "libfrag/labels/tables/table_cells.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/listing.h"
@@ -32,68 +33,6 @@ bool apply_corrections(const Corrections& corrections, const std::string& folder
     has_changed = true;
   }
   return has_changed;
-}
-
-// A table's empty cell can mean the group above, so a row without a group says so.
-void complete_groups(SourceScan& scan) {
-  if (std::ranges::none_of(scan.files,
-                           [](const LabelledFile& one) { return one.group.has_value(); }))
-    return;
-  for (LabelledFile& entry : scan.files) entry.group = entry.group.value_or("NA");
-}
-
-// In the order of kColumnRoles.
-std::vector<std::string> cells_of(const LabelledFile& entry) {
-  std::vector<std::string> cells{entry.name, entry.class_name, entry.group.value_or(""),
-                                 entry.split.value_or(""),
-                                 entry.page ? std::to_string(*entry.page) : ""};
-  const Box box = entry.box.value_or(Box{});
-  for (const std::int64_t number : {box.x, box.y, box.width, box.height})
-    cells.push_back(entry.box ? std::to_string(number) : "");
-  cells.push_back(entry.micrometres_per_pixel > 0 ? Json(entry.micrometres_per_pixel).dump() : "");
-  return cells;
-}
-
-// Returns the key `columns` for the table.
-Json write_sheet(const fs::path& file, const SourceScan& scan) {
-  std::vector<bool> used(kColumnRoles.size());
-  for (const LabelledFile& entry : scan.files) {
-    const std::vector<std::string> cells = cells_of(entry);
-    for (std::size_t i = 0; i < cells.size(); ++i) used[i] = used[i] || !cells[i].empty();
-  }
-  const auto line_of = [&](const auto& cells, const std::vector<std::string>& others) {
-    std::vector<std::string> kept;
-    for (std::size_t i = 0; i < used.size(); ++i) {
-      if (used[i]) kept.emplace_back(cells[i]);
-    }
-    kept.insert(kept.end(), others.begin(), others.end());
-    return trainer::csv_line(kept);
-  };
-  std::vector<std::string> others = scan.other_columns;
-  Json columns = Json::object();
-  for (std::size_t i = 0; i < used.size(); ++i) {
-    const std::string role = kColumnRoles[i];
-    columns[role] = used[i] ? role : "";
-    for (std::string& title : others) title += without_case(title) == role ? " (table)" : "";
-  }
-  std::string text = line_of(kColumnRoles, others);
-  for (const LabelledFile& entry : scan.files) text += line_of(cells_of(entry), entry.others);
-  write_file_atomic(file, text);
-  return columns;
-}
-
-// Readers of tables tidy cells: "1.0" is "1", and "NA" is nothing.
-void require_read_as(const std::vector<LabelledFile>& meant, const fs::path& images,
-                     const Json& keys) {
-  const SourceScan read = scan_for_recipe(images, parse_recipe(keys_to_toml(keys), "the recipe"));
-  const auto is_same = [](const LabelledFile& one, const LabelledFile& other) {
-    return one.name == other.name && one.class_name == other.class_name;
-  };
-  const auto differs = std::ranges::mismatch(meant, read.files, is_same).in1;
-  if (differs == meant.end()) return;
-  throw Error(Errc::bad_input, "a table cannot give " + differs->name + " the class " +
-                                   in_quotes(differs->class_name) +
-                                   "; rename the file or the class, or take the corrections back");
 }
 
 Json labels_of_strokes(Project& project, const std::string& folder) {
@@ -167,15 +106,12 @@ TrainingInput input_for_training(Project& project, const Settings& settings, Cor
       is_corrected || (classes.size() < all && recipe.labels.from == LabelsFrom::csv &&
                        std::ranges::any_of(classes, is_missing_value));
   if (needs_sheet) {
-    complete_groups(scan);
-    keys["labels"] = {{"from", "csv"},
-                      {"file", fs::relative(sheet, images).string()},
-                      {"columns", write_sheet(sheet, scan)}};
+    scan.left_out.clear();
+    scan.passed.clear();
+    write_file_atomic(sheet, csv_of_table(cells_of_table(scan, images, {})));
+    keys["labels"] = {{"from", "csv"}, {"file", fs::relative(sheet, images).string()}};
   }
   if (is_corrected || classes.size() < all) keys["labels"]["classes"] = classes;
-  std::erase_if(scan.files,
-                [&](const LabelledFile& entry) { return !classes.contains(entry.class_name); });
-  if (needs_sheet) require_read_as(scan.files, images, keys);
   return {keys, images == project.work() / kJoinedImages};
 }
 

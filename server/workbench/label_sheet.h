@@ -18,8 +18,7 @@ struct TrainingInput {
 
 // If the table has labels, it writes labels.csv and
 // history.csv into the work folder, and the keys name the first. `was_seen`: a model has learned
-// the images before. Errors as scan_for_recipe(); Errc::bad_input for fewer than two classes, and
-// if the sheet would not be read as it is meant.
+// the images before. Errors as scan_for_recipe(); Errc::bad_input for fewer than two classes.
 TrainingInput input_for_training(Project& project, const Settings& settings, CorrectionTable& table,
                                  bool was_seen);
 

@@ -49,6 +49,7 @@ void wait_until_ended() {
 void run_project(const std::filesystem::path& file) {
   const ProjectStart start = project_start_from_json(read_json(file));
   enter_project(start);
+  ::setenv("FRAG_TABLES_STAY_INSIDE", "1", 1);  // NOLINT(concurrency-mt-unsafe): no thread runs yet
   Workbench workbench(start.files / "images", start.token, start.files / "work", start.terms);
   const http::Server server = server_for(workbench, 0);
   std::cout << server.url() << std::endl;

@@ -117,13 +117,12 @@ Json outlines_on(const ShownImage& image, const std::filesystem::path& file, con
   return {{"regions", std::move(regions)}, {"notes", shown.notes}};
 }
 
-Json mask_on(const ShownImage& image, const std::filesystem::path& folder, const std::string& name,
-             const Recipe& recipe) {
+Json mask_on(const ShownImage& image, const LabelledFile& row, const Recipe& recipe) {
   constexpr std::int64_t kMostCellsPerEdge = 1024;
   const PageInfo& page = image.info();
-  MaskFile mask(folder / sidecar_names(recipe.labels.mask, name).front(),
+  MaskFile mask(row.labels,
                 {image.page(), image.file().pages(), recipe.page.has_value(), kNewestDecoder,
-                 class_masks_of(folder, recipe.labels.mask, name)},
+                 row.class_masks},
                 recipe.labels);
   const std::int64_t tile = kLattice * (std::max(page.width, page.height) / kMostCellsPerEdge + 1);
   const LabelMap map = mask.read(

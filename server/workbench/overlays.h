@@ -23,7 +23,6 @@ Json outlines_on(const ShownImage& image, const std::filesystem::path& file, con
 
 // {"classes", "columns", "rows", "width", "height": that the cells cover, "cells": a class number
 // each, in base 64, "notes"}. Errors as MaskFile.
-Json mask_on(const ShownImage& image, const std::filesystem::path& folder, const std::string& name,
-             const Recipe& recipe);
+Json mask_on(const ShownImage& image, const LabelledFile& row, const Recipe& recipe);
 
 }  // namespace frag::workbench

@@ -30,7 +30,8 @@ void require_own_places(const Settings& settings) {
   if (!settings.encoder.empty())
     throw http::HttpError(403, "the operator chooses the encoder of a laboratory");
   const LabelRule rule = settings.recipe().labels;
-  for (const std::string& path : {rule.file, rule.mask, rule.annotations}) require_own_place(path);
+  for (const std::string& path : {rule.file, rule.mask, rule.annotations, rule.region, rule.table})
+    require_own_place(path);
 }
 
 }  // namespace

@@ -89,7 +89,7 @@ Json images_json(Project& project) {
   const std::filesystem::path images = below(project.root(), settings.folder);
   const Surveyed surveyed(images, settings);
   Json list = list_images(images, surveyed.settings);
-  surveyed.explain(list);
+  surveyed.explain(images, list);
   CorrectionTable table(project, settings);
   table.follow();
   const Corrections corrections = table.classes();

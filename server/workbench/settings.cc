@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/workbench/settings.h"
 
+#include "libfrag/dataset/recipe/label_pattern.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
 #include "libfrag/ingest/cut/early_split.h"
 #include "libfrag/ingest/survey/folder_survey.h"
@@ -33,6 +34,21 @@ SourceScan Settings::scan(const std::filesystem::path& images, bool other_column
   Recipe of_auto = recipe();
   if (!keys.contains("split")) of_auto.split = "train";
   return scan_for_split(images, of_auto, nullptr, other_columns);
+}
+
+LabelledFile Settings::row_of(const std::filesystem::path& images, const std::string& name) const {
+  const LabelRule rule = recipe().labels;
+  if (!rule.table.empty()) {
+    for (LabelledFile& entry : scan(images).files) {
+      if (entry.name == name) return std::move(entry);
+    }
+    throw Error(Errc::not_found, rule.table + " gives " + name + " no labels");
+  }
+  const std::string pattern = labels_text(rule), found = existing_sidecar(images, pattern, name);
+  LabelledFile entry;
+  entry.labels = images / (found.empty() ? sidecar_names(pattern, name).front() : found);
+  entry.class_masks = class_masks_of(images, pattern, name);
+  return entry;
 }
 
 Settings settings_of(const Json& json, const std::string& what) {

@@ -35,6 +35,9 @@ struct Settings {
   // The entries of `images` as `fragtrain auto` reads them. With own labels, they have no class.
   // Errors as scan_for_recipe().
   SourceScan scan(const std::filesystem::path& images, bool other_columns = false) const;
+  // The entry of one image with masks or outlines, whose files need not exist. Without a table, it
+  // reads no folder.
+  LabelledFile row_of(const std::filesystem::path& images, const std::string& name) const;
   // The same settings with these own labels.
   Settings with_own(const char* kind) const;
 };

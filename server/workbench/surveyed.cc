@@ -7,23 +7,65 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
+#include "libfrag/ingest/cut/group_rule.h"
+#include "libfrag/ingest/table/name_question.h"
 #include "libfrag/labels/masks/mask_census.h"
+#include "libfrag/labels/tables/label_table.h"
+#include "server/workbench/listing.h"
 
 namespace frag::workbench {
 namespace {
 
-// The page has its own controls for tables, masks and outlines. So it only refuses to take folders
-// for classes that are none.
+// The page takes no tables, masks or outlines without asking, since its user may want to label the
+// images anew.
 void leave_choice_of_labels(const std::filesystem::path& images, const AskedRecipe& asked,
                             FolderSurvey& survey) {
   if (!survey.has_other_labels) return;
-  const FolderSurvey other = std::move(survey);
+  FolderSurvey other = std::move(survey);
   survey = survey_folder(images, asked, {.labels = {.only_folders = true}});
+  const auto labels = std::ranges::find(other.proposals, "labels", &Proposal::key);
+  if (labels != other.proposals.end()) {
+    Proposal& reading = other.readings.emplace_back(*labels);
+    for (const Proposal& one : other.proposals) reading.more.emplace_back(one.key, one.value);
+  }
+  survey.readings = std::move(other.readings);
   if (!other.leaves_folders) return;
   std::erase_if(survey.proposals, [](const Proposal& one) { return one.key == "labels"; });
-  const auto labels = std::ranges::find(other.proposals, "labels", &Proposal::key);
   survey.problem = (labels != other.proposals.end() ? labels->evidence : other.problem) +
                    "; choose where the classes come from";
+}
+
+// As the keys of a recipe that they set.
+Json recipe_of_keys(const std::vector<KeyText>& keys) {
+  const Json all = to_json(with_keys({}, keys));
+  Json some = Json::object();
+  for (const auto& [key, text] : keys) {
+    if (all.contains(key)) some[key] = all[key];
+  }
+  if (some.contains("channel_files")) some["channels"] = all["channels"];
+  return some;
+}
+
+Json answers_json(const std::vector<Proposal>& readings) {
+  Json answers = Json::array();
+  for (const Proposal& reading : readings) {
+    std::vector<KeyText> keys = reading.more;
+    keys.emplace_back(reading.key, reading.value);
+    answers.push_back({{"text", reading.evidence}, {"recipe", recipe_of_keys(keys)}});
+  }
+  return answers;
+}
+
+Json recipe_of_table(const std::filesystem::path& images, const std::string& table) {
+  std::vector<KeyText> keys = keys_of_table(images / table);
+  keys.emplace_back("table", table);
+  std::vector<KeyText> others = keys;
+  const std::vector<KeyText> open = take_open_keys({}, others, MaskSearch::without_classes);
+  const FolderSurvey found = survey_folder(images, {{}, others}, {.labels = {.stated = open}});
+  if (!found.problem.empty())
+    throw Error(Errc::bad_input, table + ": " + found.problem + "; add a column values");
+  std::ranges::copy(found.keys(), std::back_inserter(keys));
+  return recipe_of_keys(keys);
 }
 
 constexpr std::size_t kMostReadMasks = 200, kMostListedValues = 32;
@@ -136,7 +178,34 @@ std::vector<std::string> Surveyed::about_pixels(const std::filesystem::path& ima
   return findings;
 }
 
-void Surveyed::explain(Json& list) const {
+ImageCells Surveyed::table(const std::filesystem::path& images) const {
+  if (!survey.problem.empty() || !settings.own.empty() ||
+      !list_images(images, settings).at("problem").get<std::string>().empty())
+    return blank_table(images);
+  SourceScan scan = settings.scan(images, true);
+  const GroupRule groups(settings.recipe().group);
+  for (LabelledFile& entry : scan.files) {
+    if (!entry.group && groups.is_given()) entry.group = groups.group_if_any(entry.name);
+  }
+  return cells_of_table(scan, images, settings.recipe());
+}
+
+void Surveyed::explain(const std::filesystem::path& images, Json& list) const {
+  NameQuestion question{"Where are the classes?", survey.readings};
+  if (question.readings.empty() && list["images"].empty() && !settings.keys.contains("labels")) {
+    std::vector<std::string> names;
+    for (const Json& one : list["left_out"]) names.push_back(one["name"]);
+    question = ask_about_names(names);
+  }
+  list["question"] = {{"text", question.text}, {"answers", answers_json(question.readings)}};
+  for (Json& one : list["tables"]) {
+    if (std::ranges::count(one["columns"].get<std::vector<std::string>>(), kNotUsed) == 0) continue;
+    try {
+      one["recipe"] = recipe_of_table(images, one["name"]);
+    } catch (const Error& error) {
+      list["notes"].push_back(error.what());
+    }
+  }
   Json proposed = Json::object();
   for (const Proposal& proposal : survey.proposals) {
     proposed[proposal.key] = settings.keys.at(proposal.key);

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "libfrag/ingest/survey/folder_survey.h"
+#include "libfrag/labels/image_table.h"
 #include "server/workbench/settings.h"
 
 namespace frag::workbench {
@@ -15,8 +16,11 @@ struct Surveyed {
   // A folder that cannot be read gives no proposals.
   Surveyed(const std::filesystem::path& images, Settings chosen);
 
-  // Adds the evidence to an answer of list_images().
-  void explain(Json& list) const;
+  // Adds the evidence, any question, and the keys for each table of images to an answer of
+  // list_images().
+  void explain(const std::filesystem::path& images, Json& list) const;
+  // As it is now, or blank if no image has a label.
+  ImageCells table(const std::filesystem::path& images) const;
 
   // What `fragtrain auto` will find in the pixels. It reads up to 64 images.
   std::vector<std::string> about_pixels(const std::filesystem::path& images) const;

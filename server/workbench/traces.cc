@@ -70,16 +70,26 @@ class FileLayout {
 
   FileNames masks_of(const FileNames& names) const {
     const LabelRule rule = settings_.recipe().labels;
-    const std::string& pattern = rule.from == LabelsFrom::mask ? rule.mask : rule.annotations;
     FileNames found;
-    if (!rule.within_sources() || !is_per_source(pattern)) return found;
+    if (!rule.within_sources()) return found;
     const std::string start = below_root(settings_.folder, "");
-    for (const std::string& name : names) {
-      if (!name.starts_with(start)) continue;
-      for (const std::string& sidecar : sidecar_names(pattern, name.substr(start.size()))) {
-        const std::string other = fs::path(start + sidecar).lexically_normal();
-        if (!other.starts_with("..") && is_file_or_link(root_ / other)) found.insert(other);
+    const auto add = [&](const std::string& sidecar) {
+      const std::string other = fs::path(start + sidecar).lexically_normal();
+      if (!other.starts_with("..") && is_file_or_link(root_ / other)) found.insert(other);
+    };
+    for (const std::string& pattern : {rule.mask, rule.annotations, rule.region}) {
+      for (const std::string& name : names) {
+        if (!name.starts_with(start) || !is_per_source(pattern)) continue;
+        std::ranges::for_each(sidecar_names(pattern, name.substr(start.size())), add);
+        add(existing_sidecar(images(), pattern, name.substr(start.size())));
       }
+    }
+    if (rule.table.empty()) return found;
+    for (const LabelledFile& entry : settings_.scan(images()).files) {
+      if (!names.contains(start + entry.name)) continue;
+      add(entry.region.lexically_relative(images()));
+      for (const fs::path& file : entry.class_masks) add(file.lexically_relative(images()));
+      if (!entry.shares_labels) add(entry.labels.lexically_relative(images()));
     }
     return found;
   }
@@ -101,7 +111,7 @@ class FileLayout {
   // By a table. Errors as Settings::scan().
   FileNames files_of(const std::string& specimen) const {
     FileNames found;
-    if (settings_.recipe().labels.from != LabelsFrom::csv) return found;
+    if (!settings_.recipe().labels.has_rows()) return found;
     for (const LabelledFile& entry : settings_.scan(images()).files) {
       if (entry.group == specimen) found.insert(below_root(settings_.folder, entry.name));
     }

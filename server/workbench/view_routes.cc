@@ -19,6 +19,7 @@
 #include "server/workbench/reviews.h"
 #include "server/workbench/strokes.h"
 #include "server/workbench/studies.h"
+#include "server/workbench/surveyed.h"
 #include "server/workbench/uploads.h"
 
 namespace frag::workbench {
@@ -96,10 +97,10 @@ Json image_json(const ShownImage& image) {
 
 Json marks_json(const ShownImage& image, const AskedImage& asked) {
   const LabelRule& rule = asked.recipe.labels;
-  if (rule.from == LabelsFrom::mask) return mask_on(image, asked.folder, asked.name, asked.recipe);
-  if (rule.from != LabelsFrom::geojson) return Json::object();
-  return outlines_on(image, asked.folder / sidecar_name(rule.annotations, asked.name),
-                     asked.recipe);
+  if (!rule.within_sources()) return Json::object();
+  const LabelledFile row = asked.settings.row_of(asked.folder, asked.name);
+  return rule.from == LabelsFrom::mask ? mask_on(image, row, asked.recipe)
+                                       : outlines_on(image, row.labels, asked.recipe);
 }
 
 http::Response without_scripts(http::Response response) {
@@ -182,6 +183,11 @@ void add_view_routes(http::Router& router, Project& project) {
   add("classes.csv", [&project](Asked request) {
     return Response::text(table_with_reviews(project, whole_number_in(request, "result")),
                           kCsvType);
+  });
+  add(kImageTable, [&project](Asked) {
+    const Settings chosen = project.settings();
+    const fs::path images = below(project.root(), chosen.folder);
+    return Response::text(csv_of_table(Surveyed(images, chosen).table(images)), kCsvType);
   });
   add("fractions.csv", [&project](Asked request) {
     return Response::text(table_of_count(project, whole_number_in(request, "result")), kCsvType);

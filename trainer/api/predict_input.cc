@@ -29,7 +29,8 @@ void warn_of_options_for_other_input(const PredictInput& input, const PredictOpt
                  "these images are not in a dataset");
   warn_of_unused(
       {{"--channel-files", !options.channel_files.empty() && datasets == std::ssize(input.places)},
-       {"--group", !options.group.empty() && are_arrays}},
+       {"--group", !options.group.empty() && are_arrays},
+       {"--table", !options.image_table.empty() && are_arrays}},
       "these images are not read from a folder");
 }
 
@@ -112,7 +113,7 @@ Notice for_prediction(Notice reason) {
 PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
                              const PredictOptions& options)
     : side_by_side_(card.target == Target::pixel || !card.views.empty()),
-      has_region_(!options.region.empty()),
+      has_region_(!options.region.empty() || !options.image_table.empty()),
       region_(options.region),
       copies_images_(!options.map_folder.empty() || !options.outline_folder.empty() ||
                      !options.result_folder.empty() || !options.points_table.empty()) {
@@ -124,6 +125,7 @@ PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
   rules.pixel_size = options.pixel_size;
   rules.default_pixel_size = options.default_pixel_size;
   rules.as_cut = options.as_cut;
+  rules.table = options.image_table;
   rules.fields = &fields_;
   rules.for_views = rules.for_views || of_pixels;
   if (of_pixels) rules.whole_bytes = kWholeBytesOfMaps;

@@ -11,6 +11,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/export/threads.h"
+#include "libfrag/labels/labels.h"
 #include "trainer/api/checked_call.h"
 #include "trainer/data/settings/class_colours.h"
 #include "trainer/evaluation/verdict/verdict.h"
@@ -130,6 +131,9 @@ Predictions PredictRun::run() {
     kept_.emplace(Json{input_.weights, name_of(how.precision), how.options}, options_,
                   input_.places);
   }
+  measured_.ignored = reader.ignored();
+  for (const auto& [name, reason] : measured_.ignored)
+    remarks_.add(name, {"ignored: " + reason, reason != kOfResult});
   Json more = Json::object();
   try {
     if (options_.part.empty()) {
@@ -143,8 +147,6 @@ Predictions PredictRun::run() {
     throw Error(error.code(), "stopped; the same command goes on with what " +
                                   kept_.value().results().folder().string() + " has kept");
   }
-  const std::vector<SkippedImage> ignored = reader.ignored();
-  for (const auto& [name, reason] : ignored) remarks_.add(name, {"ignored: " + reason, true});
   remarks_.tell();
   result_.notes = told_.texts(Event::Kind::note);
   result_.warnings = told_.texts(Event::Kind::warning);
@@ -153,7 +155,7 @@ Predictions PredictRun::run() {
               {"classes", card_.classes},
               {"images", std::move(rows_)},
               {"left_out", json_of_skipped(result_.left_out)},
-              {"ignored", json_of_skipped(ignored)},
+              {"ignored", json_of_skipped(measured_.ignored)},
               {"warnings", result_.warnings},
               {"notes", result_.notes},
               {"notices", to_json(told_.notices())},

@@ -77,7 +77,8 @@ AutoRequest auto_request(const TrainOptions& options) {
       .title = options.title,
       .colours = options.colours.empty() ? ColourNumbers() : read_colour_numbers(options.colours),
       .warm_start = options.warm_start,
-      .workers_only = options.workers_only};
+      .workers_only = options.workers_only,
+      .table_folder = options.table_folder};
   request.minutes = options.minutes.value_or(request.minutes);
   request.encoder = {.from = options.from,
                      .model = options.model,

@@ -34,6 +34,7 @@
 #include "trainer/auto/plan/rules.h"
 #include "trainer/auto/plan/scratch_plan.h"
 #include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/prepare/planned_table.h"
 #include "trainer/auto/prepare/preparing.h"
 #include "trainer/auto/sketches.h"
 #include "trainer/auto/training/first_stage.h"
@@ -163,7 +164,7 @@ class AutoRun {
   // The last choice then says why.
   std::optional<MadeClassifier> run() {
     tell_split();
-    show_labels();
+    show_labels(request_.model);
     seen_ = seen_by_encoder();
     if (data_.per_pixel) return run_for_pixels();
     warn_of_unused({{"--warm-start", request_.warm_start}}, "only a network of pixels has one");
@@ -193,6 +194,8 @@ class AutoRun {
   // The steps of run() that decide, without those that learn or write.
   std::optional<Json> plan() {
     tell_split();
+    tell_table(data_, request_.table_folder);
+    show_labels(request_.table_folder);
     if (data_.per_pixel) {
       const LabelledImages images(data_, from_.sources);
       const std::unique_ptr<MapStage> stage = consider_network(images);
@@ -224,13 +227,18 @@ class AutoRun {
 
  private:
   // Most mistakes in the labels are plain at a glance, so this comes before the long work.
-  void show_labels() const {
-    const std::filesystem::path file = request_.model / kModelSheet;
-    record_place(PlaceKind::model, request_.model, data_.folder->catalog().id());
+  void show_labels(const std::filesystem::path& folder) const {
+    const std::filesystem::path file = folder / kModelSheet;
+    if (folder == request_.model) record_place(PlaceKind::model, folder, catalog_.id());
+    if (folder != request_.model && !folder.empty())
+      record_place(PlaceKind::pictures, file, catalog_.id());
     try {
       const LabelSheet sheet = draw_label_sheet(*data_.folder, from_.sources);
-      write_file_atomic(file, encode_png(sheet.picture));
-      tell_choice({"classes", sheet.shares, "check them in " + file.string()});
+      if (!folder.empty()) write_file_atomic(file, encode_png(sheet.picture));
+      tell_choice({"classes", sheet.shares,
+                   folder.empty()
+                       ? "to see them and every row, add " + spelled("--write-table", "plan")
+                       : "check them in " + file.string()});
     } catch (const Error& error) {
       if (error.code() == Errc::interrupted) throw;
       tell_note(file.string() + " is not written: " + error.what());
@@ -766,7 +774,8 @@ Result carried_out(std::optional<Result> (AutoRun::*work)(), const AutoRequest& 
 
 }  // namespace
 
-Json plan_classifier(const AutoRequest& request) {
+Json plan_classifier(AutoRequest request) {
+  request.data.keeps_rows = true;
   const TemporaryFolder folder("fragtrain-plan");
   return carried_out(&AutoRun::plan, request, folder.path());
 }

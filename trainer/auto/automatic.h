@@ -33,8 +33,9 @@ struct AutoRequest {
   bool per_image = false;                 // the user has asked for that
   std::string title = {};                 // of the report; empty: `model`
   ColourNumbers colours = {};
-  bool warm_start = false;    // a network of pixels begins with that of the last run
-  bool workers_only = false;  // as in Grid
+  bool warm_start = false;                  // a network of pixels begins with that of the last run
+  bool workers_only = false;                // as in Grid
+  std::filesystem::path table_folder = {};  // in which a plan writes its table; empty: none
 };
 
 struct MadeClassifier {
@@ -45,7 +46,7 @@ struct MadeClassifier {
 
 // Tells what make_classifier() would do, and returns that with the keys of auto.json that are known
 // by then. It cuts the images into a temporary folder, and learns nothing.
-Json plan_classifier(const AutoRequest& request);
+Json plan_classifier(AutoRequest request);
 
 // Writes the model's folder. Notes, warnings and images
 // that are left out are told as events at once. After an error or a stop signal, the

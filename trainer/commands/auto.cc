@@ -26,6 +26,8 @@ struct AutoArguments {
   bool skip_bad = false;
   bool verbose = false;
   bool json = false;
+
+  bool plans() const { return dry_run || !options.table_folder.empty(); }
 };
 
 TrainOptions options_of(const AutoArguments& arguments) {
@@ -47,10 +49,12 @@ TrainOptions options_of(const AutoArguments& arguments) {
 
 void run_auto(const AutoArguments& arguments, const std::string& program) {
   use_compute(arguments.threads, arguments.device);
-  if (arguments.dry_run) {
+  if (arguments.plans()) {
     const std::string json = plan_of_training(options_of(arguments));
     std::puts(arguments.json ? json.c_str()
-                             : "\nThis is the plan; nothing was trained or written.");
+              : arguments.options.table_folder.empty()
+                  ? "\nThis is the plan; nothing was trained or written."
+                  : "\nThis is the plan; nothing was trained.");
     return;
   }
   const TrainedModel made = train(options_of(arguments));
@@ -142,11 +146,16 @@ void add_auto(cli::Command& program) {
       .value_name("FILE")
       .default_text("in the order of the classes");
   command.flag("--force", options.force, "Replace the classifier in the folder");
-  command.flag("--dry-run", arguments->dry_run, "Print the plan with its time, and train nothing");
+  command.flag("--dry-run", arguments->dry_run,
+               "Print the classes, the specimens, five rows and the plan, and train nothing");
+  command
+      .option("--write-table", options.table_folder,
+              "As --dry-run, and write the table of images and survey.png into this folder")
+      .value_name("DIR");
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
   command.flag("--verbose", arguments->verbose,
                "Print every choice with its reason, and the whole verdict");
-  command.shows_details([arguments] { return arguments->verbose || arguments->dry_run; });
+  command.shows_details([arguments] { return arguments->verbose || arguments->plans(); });
   command.flag("--json", arguments->json, "Print JSON");
   add_encoder(command, arguments->encoder, "DINOv2-S, 84 MiB from the Hugging Face hub");
   add_compute(command, arguments->threads, arguments->device);

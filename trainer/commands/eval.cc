@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "libfrag/cli/connection_options.h"
+#include "libfrag/ingest/recipe_options.h"
 #include "trainer/commands/commands.h"
 #include "trainer/nn/compute.h"
 
@@ -29,6 +30,10 @@ void add_labels(cli::Command& command, RecipeKeys& keys) {
             "labels",
             "If DATASET is a folder of images: their table, expression, masks or outlines, as in "
             "frag cut"},
+        {"table", kHelpOfTable},
+        {"region", kHelpOfRegion},
+        {"exclude", "Regular expression for the paths of files that are not tested"},
+        {"expression", "Regular expression that finds the split in a path, as in frag cut"},
         {"columns", "The columns of this table, as in class=Grade"},
         {"values", "The classes of these masks, as in matrix=0,pore=255"},
         {"rest", "The class of all that these outlines or values leave over"},

@@ -132,9 +132,13 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
       .value_name("SPLIT");
   add_options_of_reading(command, options.reading);
   command
+      .option("--table", options.image_table,
+              "Table with a row for each image of the folder: its files, region and pixel size")
+      .value_name("FILE");
+  command
       .option("--region", options.region,
               "Measure only this region: X,Y,WIDTH,HEIGHT in pixels as QuPath shows them, a "
-              "GeoJSON file, or one for each image, as in '{dir}/{stem}.geojson'")
+              "GeoJSON file or a mask, or one for each image, as in '{dir}/{stem}.geojson'")
       .value_name("REGION")
       .default_text("the whole image");
   command

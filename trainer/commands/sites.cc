@@ -6,6 +6,7 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/cli/connection_options.h"
+#include "libfrag/ingest/recipe_options.h"
 #include "trainer/commands/commands.h"
 #include "trainer/federated/lead/lead.h"
 #include "trainer/federated/site/site.h"
@@ -59,6 +60,7 @@ void add_site_labels(cli::Command& command, DataRequest& data) {
     command.on("--" + key, set, help).value_name("TEXT");
   };
   add_key("labels", "Where classes come from, as for frag cut (default: the names of the folders)");
+  add_key("table", kHelpOfTable);
   add_key("columns", "Columns of the table of --labels, as in path=File,class=Grade,group=Patient");
   add_key("exclude",
           "Regular expression for the paths of files that take no part (default: masks and "

@@ -55,7 +55,7 @@ void add_study(cli::Command& program) {
       .value_name("FILE");
   command
       .option("--columns", given->columns,
-              "Other titles of these columns, as in specimen=Ingot,condition=Heat")
+              "Other titles of these columns, as in specimen=Mouse,condition=Genotype+Dose")
       .value_name("LIST");
   command.option("--reference", given->reference, "Condition with which the others are compared")
       .value_name("NAME")

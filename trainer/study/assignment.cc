@@ -2,170 +2,36 @@
 #include "trainer/study/assignment.h"
 
 #include <algorithm>
-#include <array>
 #include <map>
+#include <optional>
 #include <set>
 
+#include "frag/error.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/ingest/cut/group_rule.h"
+#include "libfrag/ingest/table/given_labels.h"
+#include "libfrag/labels/image_table.h"
+#include "libfrag/labels/scan_notes.h"
+#include "libfrag/labels/tables/label_table.h"
 #include "libfrag/labels/tables/table_cells.h"
-#include "libfrag/labels/tables/table_columns.h"
-#include "libfrag/labels/tables/table_file.h"
-#include "libfrag/labels/tables/table_paths.h"
+#include "trainer/study/design_table.h"
 
 namespace frag::trainer::studies {
-
 namespace {
 
 constexpr const char* kEveryImage = "all";
 
-// It has a row per image, or without a column of images a row per specimen.
-class DesignTable {
- public:
-  explicit DesignTable(const StudyOptions& options) : name_(options.table) {
-    name_columns(options.columns);
-    const auto rate = [this](std::span<const std::string> row) {
-      const auto found =
-          std::ranges::count_if(columns_in(row), [](auto one) { return one.has_value(); });
-      return static_cast<int>(found) * kCompleteHeader / 2;
-    };
-    std::optional<Columns> header;
-    tell_notes(read_table(read_file(name_, kMaxTableBytes), name_, {rate}, [&](const CsvRow& row) {
-      if (header) return take(row);
-      header = columns_ = columns_in(row.fields);
-      check_header(row);
-    }));
-  }
-
-  bool has_images() const { return columns_[0].has_value(); }
-  bool has_specimens() const { return has_images() && columns_[1]; }
-  bool has_conditions() const { return columns_[2].has_value(); }
-
-  // `files` are sorted.
-  void match(const std::vector<std::string>& files) {
-    if (has_images())
-      complete_paths(
-          rows_, name_, "", files, [](const std::string&) { return true; }, Namesakes::all);
-    for (const LabelRow& row : rows_) {
-      if (!row.problem.empty()) refuse_line(name_, row.line, row.problem);
-      const LabelRow& first =
-          *by_key_.try_emplace(has_images() ? row.path : row.group, &row).first->second;
-      if (first.group != row.group || first.others != row.others)
-        refuse_line(
-            name_, row.line,
-            "this row contradicts line " + std::to_string(first.line) + "; correct one of them");
-      unused_.insert(first.line);
-    }
-  }
-
-  void assign(StudyImage& image, const std::string& file) {
-    const std::string key = has_images() ? file : name_in_cell(image.specimen);
-    const auto found = by_key_.find(key);
-    if (found == by_key_.end())
-      throw Error(Errc::bad_input, name_ + " has no row for " + in_quotes(key) + "; add one");
-    const LabelRow& row = *found->second;
-    unused_.erase(row.line);
-    const auto filled = [&](const std::string& cell) {
-      if (!cell.empty() && cell != "NA" && !(cell.starts_with('#') && is_missing_value(cell)))
-        return cell;
-      refuse_line(name_, row.line,
-                  "the specimen or the condition is missing; write them into every row");
-    };
-    if (has_specimens()) image.specimen = filled(row.group);
-    if (has_conditions()) image.condition = filled(row.others.front());
-  }
-
-  void warn_of_unused_rows() const {
-    if (!unused_.empty())
-      tell_warning(name_ + ": no image was measured for " + count_of(unused_.size(), "row") +
-                   ", first in line " + std::to_string(*unused_.begin()));
-  }
-
- private:
-  static constexpr std::array kRoles{"image", "specimen", "condition"};
-  using Columns = std::array<std::optional<std::size_t>, kRoles.size()>;
-
-  void name_columns(const std::string& text) {
-    if (text.empty()) return;
-    for (const std::string& one : split_text(text, ',')) {
-      const std::size_t sign = one.find('=');
-      const auto role = static_cast<std::size_t>(
-          std::ranges::find(kRoles, trimmed(one.substr(0, sign))) - kRoles.begin());
-      if (sign == std::string::npos || role == kRoles.size())
-        throw Error(Errc::usage,
-                    spelled("--columns") +
-                        " takes image=TITLE, specimen=TITLE and condition=TITLE, but not " +
-                        in_quotes(one));
-      const std::string key = column_key(one.substr(sign + 1));
-      for (std::vector<std::string>& keys : titles_) std::erase(keys, key);
-      titles_.at(role) = {key};
-      is_required_.at(role) = !key.empty();
-    }
-  }
-
-  Columns columns_in(std::span<const std::string> header) const {
-    Columns found;
-    for (std::size_t role = 0; role < found.size(); ++role) {
-      for (const std::string& title : titles_[role]) {
-        const auto at = std::ranges::find_if(header, [&](const std::string& cell) {
-          const std::string key = column_key(cell);
-          return !title.empty() &&
-                 (key == title ||
-                  (!is_required_[role] && (key == title + "id" || key == title + "name")));
-        });
-        if (!found[role] && at != header.end()) found[role] = at - header.begin();
-      }
-    }
-    return found;
-  }
-
-  void check_header(const CsvRow& row) const {
-    std::vector<std::string> used;
-    bool lacks_one = false;
-    for (std::size_t role = 0; role < kRoles.size(); ++role) {
-      if (const auto at = columns_[role])
-        used.push_back(in_quotes(row.fields[*at]) + " is the " + kRoles[role]);
-      lacks_one = lacks_one || (is_required_[role] && !columns_[role]);
-    }
-    if (used.size() >= 2 && !lacks_one)
-      return tell_note(name_ + ": the column " + join(used, ", "));
-    refuse_line(name_, row.line,
-                "the columns are " +
-                    one_line(join({row.fields.begin(), row.fields.end()}, ", "), 300) +
-                    "; name two or three of them with " +
-                    spelled("--columns", "image=TITLE,specimen=TITLE,condition=TITLE"));
-  }
-
-  void take(const CsvRow& row) {
-    const auto cell = [&](std::size_t role) {
-      const auto at = columns_.at(role);
-      return at ? row.fields[*at] : std::string();
-    };
-    if (tidy_cell(cell(has_images() ? 0 : 1)).empty()) return;
-    LabelRow& made = rows_.emplace_back();
-    set_path(made, cell(0));
-    made.class_name = kEveryImage;
-    made.group = name_in_cell(cell(1));
-    made.others = {name_in_cell(cell(2))};
-    made.line = row.line;
-  }
-
-  const std::string name_;
-  // Wider units precede their parts.
-  std::array<std::vector<std::string>, kRoles.size()> titles_{
-      {{"path", "image", "file"},
-       {"patient", "subject", "animal", "mouse", "specimen", "sample"},
-       {"condition", "treatment"}}};
-  std::array<bool, kRoles.size()> is_required_{};
-  Columns columns_{};
-  std::vector<LabelRow> rows_;
-  std::map<std::string, const LabelRow*> by_key_;
-  std::set<std::int64_t> unused_;  // lines
-};
+// An expression for `count` folders, above which the image has `below` more.
+std::string expression_of_folders(std::size_t count, std::size_t below) {
+  const auto times = [](std::size_t n) {
+    return n == 0 ? "" : "(?:/[^/]+){" + std::to_string(n) + "}";
+  };
+  return "([^/]+" + times(count - 1) + ")" + times(below) + "/[^/]*$";
+}
 
 class Assignment {
  public:
@@ -174,11 +40,18 @@ class Assignment {
     std::set<std::string> files;
     for (const StudyImage& image : images) {
       files.insert(file_of(image));
-      if (image.left_out.empty()) levels_ = std::max(levels_, folders_of(image).size());
+      if (!image.left_out.empty()) continue;
+      levels_ = std::max(levels_, folders_of(image).size());
+      for (const GroupRule* rule : {&of_specimen_, &of_condition_}) {
+        if (rule->group_if_any(image.name)) fits_names_.emplace(rule, image.result);
+      }
     }
     warn_of_unused({{"--columns", !options.columns.empty() && options.table.empty()}},
                    "there is no table");
-    if (!options.table.empty()) table_.emplace(options).match({files.begin(), files.end()});
+    if (!options.table.empty()) {
+      require_design(files);
+      table_.emplace(options, std::vector(files.begin(), files.end()));
+    }
     const bool lists_specimens = table_ && table_->has_specimens(),
                lists_conditions = table_ && table_->has_conditions();
     if ((lists_specimens && of_specimen_.is_given()) ||
@@ -191,6 +64,8 @@ class Assignment {
     levels_ = is_stated ? 0
                         : std::min<std::size_t>(
                               levels_, lists_conditions || of_condition_.is_given() ? 1 : 2);
+    require_fit(of_specimen_, "--specimen", images);
+    require_fit(of_condition_, "--condition", images);
   }
 
   void assign(StudyImage& image) {
@@ -201,17 +76,73 @@ class Assignment {
           file_of(image) +
               " lies in fewer folders than other images, so its specimen is unclear; give " +
               rules());
-    image.specimen = levels_ > 0 ? folders.back() : found_by(of_specimen_, "--specimen", image);
-    image.condition =
-        levels_ > 1 ? folders[folders.size() - 2] : found_by(of_condition_, "--condition", image);
+    image.specimen = levels_ > 0 ? folders.back() : found_by(of_specimen_, image);
+    image.condition = levels_ > 1 ? folders[folders.size() - 2] : found_by(of_condition_, image);
+    if (image.specimen.empty() || image.condition.empty())
+      throw Error(Errc::bad_input, "an expression finds nothing in " + in_quotes(image.name));
     const std::string file = file_of(image);
     if (table_) table_->assign(image, file);
     if (specimens_of_files_.try_emplace(file, image.specimen).first->second != image.specimen)
       divided_file_ = file;
   }
 
+  // WT/drug/mouse1 and KO/drug/mouse1 may be two mice. They stay apart unless the user has named
+  // the specimens.
+  void treat_namesakes(std::vector<StudyImage>& images) const {
+    if (levels_ == 0) return warn_of_stated_namesakes(images);
+    std::map<std::pair<std::string, std::string>, std::set<std::string>> of_specimens;
+    std::map<std::string, std::set<std::string>> of_conditions;
+    std::size_t depth = SIZE_MAX;
+    for (const StudyImage& image : images) {
+      if (!image.left_out.empty()) continue;
+      std::vector<std::string> folders = folders_of(image);
+      depth = std::min(depth, folders.size());
+      of_specimens[{image.condition, image.specimen}].insert(join(folders, "/"));
+      folders.pop_back();
+      if (levels_ > 1) of_conditions[image.condition].insert(join(folders, "/"));
+    }
+    const auto has_several = [](const auto& one) { return one.second.size() > 1; };
+    const auto specimen = std::ranges::find_if(of_specimens, has_several);
+    const auto condition = std::ranges::find_if(of_conditions, has_several);
+    const bool would_pool = specimen != of_specimens.end();
+    if (!would_pool && condition == of_conditions.end()) return;
+    const std::string both = some_of(would_pool ? specimen->second : condition->second);
+    const std::size_t shared = shared_folders(images), own = std::max(depth - shared, levels_);
+    for (StudyImage& image : images) {
+      std::vector<std::string> folders = folders_of(image);
+      if (!would_pool || image.specimen.empty() || folders.size() < shared + levels_) continue;
+      folders.erase(folders.begin(), folders.begin() + static_cast<std::ptrdiff_t>(shared));
+      if (levels_ > 1) folders.pop_back();
+      (levels_ > 1 ? image.condition : image.specimen) = join(folders, "/");
+    }
+    Notice question("namesakes", "the folders " + both + " have one name. " +
+                                     (!would_pool   ? "They count as one condition"
+                                      : levels_ > 1 ? "They count as different specimens, and all "
+                                                      "folders above them as the condition"
+                                                    : "They count as different specimens") +
+                                     ", unless you say otherwise");
+    const auto offer = [&](const std::string& text, const std::string& of_specimen,
+                           const std::string& of_condition) {
+      question.answers.push_back({text, {{"specimen", of_specimen}}});
+      if (levels_ > 1) question.answers.back().settings.push_back({"condition", of_condition});
+    };
+    const std::string last = expression_of_folders(1, 0), above = expression_of_folders(1, 1);
+    if (levels_ > 1)
+      offer("each is a specimen, and all folders above it name its condition", last,
+            expression_of_folders(own - 1, 1));
+    offer(levels_ > 1 ? "each is a specimen, and only the folder above it is its condition"
+                      : "each is a specimen",
+          expression_of_folders(own, 0), above);
+    if (would_pool) offer("folders of one name show the same specimen", last, above);
+    if (levels_ > 1 && own > 2)
+      offer("the last folders are parts of a specimen, which is the folder above them", above,
+            expression_of_folders(own - 2, 2));
+    if (levels_ > 1 && !table_) question.answers.push_back(answer_by_table());
+    ask_or_warn(question);
+  }
+
   void tell_assumptions() const {
-    if (table_) table_->warn_of_unused_rows();
+    if (table_) table_->warn_of_unused();
     if (!divided_file_.empty())
       tell_warning("the pages of one file, such as " + divided_file_ +
                    ", count as different specimens; if they show one, change " +
@@ -241,6 +172,18 @@ class Assignment {
     return folders;
   }
 
+  // The number of those with which the paths of all measured images begin.
+  static std::size_t shared_folders(const std::vector<StudyImage>& images) {
+    std::optional<std::vector<std::string>> shared;
+    for (const StudyImage& image : images) {
+      if (!image.left_out.empty()) continue;
+      const std::vector<std::string> own = folders_of(image);
+      if (!shared) shared = own;
+      shared->erase(std::ranges::mismatch(*shared, own).in1, shared->end());
+    }
+    return shared ? shared->size() : 0;
+  }
+
   // Below the name of its result, and without its page.
   std::string file_of(const StudyImage& image) const {
     const std::size_t mark = image.name.find_last_of("#./");
@@ -250,17 +193,75 @@ class Assignment {
                        (has_page ? image.name.substr(0, mark) : image.name));
   }
 
-  std::string found_by(const GroupRule& rule, const char* option, const StudyImage& image) const {
+  // As with the table of images, one that does not exist is written for the user to fill in.
+  void require_design(const std::set<std::string>& files) const {
+    const std::filesystem::path& table = options_.table;
+    if (exists(table) || lower_extension(table.string()) != ".csv" ||
+        !exists(absolute(table).parent_path()))
+      return;
+    ImageCells cells{{"path", "specimen", "condition", kNotUsed}};
+    for (const std::string& file : files) cells.push_back({file, "", "", ""});
+    write_file_atomic(table, csv_of_table(cells));
+    throw Error(
+        Errc::not_found,
+        Notice("blank_table",
+               table.string() + " did not exist, so it has been written with a row for each image",
+               {"fill in the specimens and conditions, and run this command again"}));
+  }
+
+  // The name of its result counts only if the expression fits no name of an image in that result.
+  std::string found_by(const GroupRule& rule, const StudyImage& image,
+                       std::string* before = nullptr) const {
     if (!rule.is_given()) return kEveryImage;
-    for (const std::string& name : {image.name, options_.names[image.result] + "/" + image.name}) {
-      if (std::string found = rule.group_if_any(name).value_or(""); !found.empty()) return found;
+    const bool fits = fits_names_.contains({&rule, image.result});
+    return rule
+        .group_if_any(fits ? image.name : options_.names[image.result] + "/" + image.name, before)
+        .value_or("");
+  }
+
+  void require_fit(const GroupRule& rule, const char* option,
+                   const std::vector<StudyImage>& images) const {
+    std::set<std::string> others;
+    for (const StudyImage& image : images) {
+      if (image.left_out.empty() && found_by(rule, image).empty())
+        others.insert(in_quotes(image.name));
     }
-    throw Error(Errc::bad_input, spelled(option) + " finds nothing in " + in_quotes(image.name) +
-                                     "; change the expression");
+    if (!others.empty())
+      throw Error(Errc::bad_input, spelled(option) + " finds nothing in " + some_of(others) +
+                                       "; change the expression, or leave each image out with " +
+                                       spelled("--exclude"));
+    if (rule.captures() > 1)
+      tell_note("only one pair of brackets counts in " + spelled(option) +
+                "; to join two parts of a name, put one pair around both");
+  }
+
+  // An expression stands, but it may have missed a part of the names. What recurs before the
+  // specimens, as a genotype or a plate does, is no running number.
+  void warn_of_stated_namesakes(const std::vector<StudyImage>& images) const {
+    if (!of_specimen_.is_given() || options_.specimen.ends_with("/[^/]*$")) return;  // an answer
+    std::map<std::pair<std::string, std::string>, std::map<std::string, std::string>> starts;
+    std::map<std::string, std::set<std::string>> specimens;  // by the start of the name
+    for (const StudyImage& image : images) {
+      std::string before;
+      if (!image.left_out.empty() || found_by(of_specimen_, image, &before).empty()) continue;
+      starts[{image.condition, image.specimen}].emplace(before, image.name);
+      specimens[before].insert(image.specimen);
+    }
+    for (auto& [specimen, own] : starts) {
+      std::erase_if(own, [&](const auto& one) { return specimens[one.first].size() < 2; });
+      if (own.size() < 2) continue;
+      return tell_warning({"namesakes",
+                           own.begin()->second + " and " + own.rbegin()->second +
+                               " count as one specimen, " + in_quotes(specimen.second) +
+                               ", although their folders or names begin differently",
+                           {"if they are two, put that part into the brackets of {}",
+                            {{"specimen"}, {"condition"}}}});
+    }
   }
 
   const StudyOptions& options_;
   const GroupRule of_specimen_, of_condition_;
+  std::set<std::pair<const GroupRule*, std::size_t>> fits_names_;  // with the number of a result
   std::optional<DesignTable> table_;
   std::size_t levels_ = 0;  // of the folders above an image that name anything
   bool knows_specimens_ = false;
@@ -282,6 +283,7 @@ void assign_specimens(std::vector<StudyImage>& images, const StudyOptions& optio
       image.specimen = image.condition = "";
     }
   }
+  assignment.treat_namesakes(images);
   assignment.tell_assumptions();
 }
 

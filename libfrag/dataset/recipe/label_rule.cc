@@ -190,9 +190,12 @@ void refuse_strangers(const LabelRule& rule) {
   only("values", !rule.values.empty(), LabelsFrom::mask);
   only("annotations", !rule.annotations.empty(), LabelsFrom::geojson);
   only("blank", rule.blank.has_value(), LabelsFrom::mask);
-  if ((!rule.rest.empty() || rule.min_share != LabelRule().min_share) && !rule.within_sources()) {
-    fail(rule.rest.empty() ? "min_share" : "rest",
-         "requires from = \"mask\" or \"geojson\", but from is " + in_quotes(name_of(rule.from)));
+  for (const auto& [key, is_set] : {std::pair{"rest", !rule.rest.empty()},
+                                    {"region", !rule.region.empty()},
+                                    {"min_share", rule.min_share != LabelRule().min_share}}) {
+    if (is_set && !rule.within_sources())
+      fail(key,
+           "requires from = \"mask\" or \"geojson\", but from is " + in_quotes(name_of(rule.from)));
   }
 }
 
@@ -251,17 +254,21 @@ std::string class_name_problem(std::string_view name) {
 
 void LabelRule::validate() const {
   refuse_strangers(*this);
-  for (const std::string* text : {&file, &mask, &annotations}) require_utf8(*text, "a dataset");
+  for (const std::string* text : {&file, &mask, &annotations, &region, &table})
+    require_utf8(*text, "a dataset");
   check_expression(*this);
-  if (from == LabelsFrom::csv && file.empty()) {
+  if (const std::string problem = pattern_problem(region); !problem.empty())
+    fail("region", "= " + in_quotes(region) + " " + problem);
+  const bool needs_place = table.empty() || places_files();
+  if (from == LabelsFrom::csv && file.empty() && needs_place) {
     fail("file", std::string("is missing; give the name of the table, as in file = \"") +
                      kDefaultFile + "\"");
   }
   if (from == LabelsFrom::mask) {
-    require_pattern("mask", mask, "masks/{stem}.png");
+    if (needs_place) require_pattern("mask", mask, "masks/{stem}.png");
     if (values.size() <= kMaxMapClasses) check_mask_classes(*this);
   }
-  if (from == LabelsFrom::geojson)
+  if (from == LabelsFrom::geojson && needs_place)
     require_pattern("annotations", annotations, "{dir}/{stem}.geojson");
   check_classes(*this);
   check_columns(*this);
@@ -287,6 +294,10 @@ void set_key(LabelRule& rule, const std::string& key, const Json& value) {
     rule.mask = text_of(key, value);
   } else if (key == "annotations") {
     rule.annotations = text_of(key, value);
+  } else if (key == "region") {
+    rule.region = text_of(key, value);
+  } else if (key == "table") {
+    rule.table = text_of(key, value);
   } else if (key == "min_share") {
     rule.min_share = share_of(value);
   } else if (key == "values") {
@@ -300,14 +311,16 @@ void set_key(LabelRule& rule, const std::string& key, const Json& value) {
     if (!value.is_array()) fail(key, "is " + value.dump() + "; write it as in [\"a\", \"b\"]");
     for (const Json& name : value) rule.classes.push_back(text_of(key, name));
   } else {
-    throw Error(Errc::usage,
-                in_quotes(key) +
-                    " is not a key of labels; the keys are from, expression, file, mask, values, " +
-                    "annotations, rest, blank, min_share, classes, columns and sheet");
+    throw Error(
+        Errc::usage,
+        in_quotes(key) +
+            " is not a key of labels; the keys are from, expression, file, mask, values, " +
+            "annotations, region, rest, blank, min_share, classes, columns, sheet and table");
   }
 }
 
 std::string labels_text(const LabelRule& rule) {
+  if (!rule.places_files()) return rule.table;
   return rule.from == LabelsFrom::path ? rule.expression : rule.file + rule.mask + rule.annotations;
 }
 
@@ -332,6 +345,8 @@ Json to_json(const LabelRule& rule) {
   add_text("mask", rule.mask);
   for (const auto& [name, colour] : rule.values) json["values"][name] = mask_values_json(colour);
   add_text("annotations", rule.annotations);
+  add_text("region", rule.region);
+  add_text("table", rule.table);
   add_text("rest", rule.rest);
   if (rule.blank) json["blank"] = mask_values_json(*rule.blank);
   if (rule.min_share != defaults.min_share) {

@@ -12,6 +12,8 @@
 //   mask = "masks/{stem}.png"    # mask: see label_pattern.h
 //   values = { tumour = 255, stroma = "#80ff00" }   # mask: see mask_values.h
 //   annotations = "{dir}/{stem}.geojson"            # geojson
+//   region = "roi/{stem}.png"    # mask, geojson: where they are valid; a mask or annotations
+//   table = "images.csv"         # any: labels/image_table.h; the other keys place what it lacks
 //   rest = "background"          # mask, geojson: the class of all that has no other
 //   blank = 0                    # mask: one with only this value is not painted yet
 //   min_share = 0.5              # mask, geojson: least share of a fragment that its class covers
@@ -73,6 +75,15 @@ struct LabelRule {
   std::string sheet;  // of a workbook; empty: the first with a table
   std::string rest;   // the class outside all outlines, or of all other values; empty: none
   std::optional<MaskValues> blank{};  // a mask with only these values has no labels
+  std::string region{};
+  std::string table{};
+
+  // Whether rows give groups and further columns.
+  bool has_rows() const { return from == LabelsFrom::csv || !table.empty(); }
+  // False if only `table` can label an image.
+  bool places_files() const {
+    return (from != LabelsFrom::csv && !within_sources()) || !(file + mask + annotations).empty();
+  }
 
   // True if the class of a fragment depends on its position in the source.
   bool within_sources() const { return from == LabelsFrom::mask || from == LabelsFrom::geojson; }
@@ -89,8 +100,8 @@ struct LabelRule {
 void set_key(LabelRule& rule, const std::string& key, const Json& value);
 
 // The keys of the table that a command line gives as options of their own.
-inline constexpr std::array<std::string_view, 6> kLabelOptions{
-    "columns", "values", "rest", "blank", "min_share", "expression"};
+inline constexpr std::array<std::string_view, 8> kLabelOptions{
+    "columns", "values", "rest", "blank", "min_share", "expression", "region", "table"};
 
 // Whether `name` ends like a table, also one in a format that is only refused by name.
 bool is_table_name(std::string_view name);

@@ -221,6 +221,10 @@ void read(const Json& value, LabelRule& out) {
       return;  // the whole recipe is validated once it has the values
     } else if (text == "folder" || text == "set") {
       rule.from = parse_labels_from(text);
+    } else if (text == "csv" || text == "mask" || text == "geojson") {
+      out = {};
+      out.from = parse_labels_from(text);
+      return;  // the same, once it has the table
     } else {
       must_be(
           "folder, set, a table such as labels.csv, annotations such as {dir}/{stem}.geojson, "
@@ -516,6 +520,7 @@ static std::string in_typed_words(std::string message, std::span<const KeyText> 
       {"values", "masks; name them with --labels, as in 'masks/{stem}.png'"},
       {"blank", "masks; name them with --labels, as in 'masks/{stem}.png'"},
       {"min_share", "masks and outlines; name them with --labels, as in 'masks/{stem}.png'"},
+      {"region", "masks and outlines; name them with --labels, as in 'masks/{stem}.png'"},
       {"rest", "masks and outlines; name them with --labels, as in 'masks/{stem}.png'"}};
   for (const auto& [name, text] : keys) {
     if (name == "labels") RE2::Replace(&message, kPattern, spelled("--labels") + " ");

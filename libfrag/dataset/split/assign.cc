@@ -159,7 +159,7 @@ std::map<std::string, std::uint32_t> split_by_class(std::span<const SplitGroup> 
 
 std::map<std::string, std::uint32_t> split_by_shares(std::span<const SplitGroup> groups,
                                                      std::span<const SplitShare> splits,
-                                                     std::uint64_t seed) {
+                                                     std::uint64_t seed, Splitter splitter) {
   std::vector<double> shares;
   for (const SplitShare& split : splits) shares.push_back(split.share);
   // Two groups for train, val and test: a test matters more than a validation.
@@ -167,7 +167,8 @@ std::map<std::string, std::uint32_t> split_by_shares(std::span<const SplitGroup>
     shares[0] += shares[1];
     shares[1] = 0;
   }
-  const std::vector<std::uint32_t> chosen = balance_groups(groups, shares, seed);
+  const std::vector<std::uint32_t> chosen = balance_groups(
+      groups, shares, seed, splitter >= Splitter::v3 && splits.front().name == "train");
   std::map<std::string, std::uint32_t> split_of;
   for (std::size_t i = 0; i < groups.size(); ++i) split_of[groups[i].name] = chosen[i];
   return split_of;
@@ -276,7 +277,7 @@ std::vector<std::uint32_t> choose_splits(std::span<const SplitItem> items,
   const std::vector<SplitGroup> groups = groups_of(items);
   require_enough(groups, splits);
   const auto split_of = splitter == Splitter::v1 ? split_by_class(groups, splits, seed)
-                                                 : split_by_shares(groups, splits, seed);
+                                                 : split_by_shares(groups, splits, seed, splitter);
   std::vector<std::uint32_t> result;
   result.reserve(items.size());
   for (const SplitItem& item : items) result.push_back(split_of.at(item.group));

@@ -13,12 +13,15 @@
 //   3. Among equally good splits, the seed decides. The order of the sources has no effect.
 // For example, groups of 6, 6, 3 and 3 fragments give 66.7/16.7/16.7 for the shares 70/15/15.
 //
+// Splitter::v3 is for sources with masks. Its items are the classes in a mask with their pixels,
+// and before rule 1, train gets a group of every class.
+//
 // Splitter::v1 assigns a group to the class of most of its fragments (the lowest number on a tie).
 // Within a class the groups are taken in an order keyed by (seed, group name), and each goes into
 // the split that is furthest below its share of the class's fragments. Classes that dominate fewer
 // groups than there are splits, but occur in enough, are divided together with the commonest class.
 //
-// With both, groups whose split is settled (by a table, or because they were there before images
+// With all, groups whose split is settled (by a table, or because they were there before images
 // were added) keep it and count towards its share.
 #pragma once
 
@@ -74,6 +77,6 @@ void require_possible(std::span<const SplitItem> items, std::span<const SplitSha
 // The index of every item's split. Errors as require_possible().
 std::vector<std::uint32_t> choose_splits(std::span<const SplitItem> items,
                                          std::span<const SplitShare> splits, std::uint64_t seed,
-                                         Splitter splitter = kNewestSplitter);
+                                         Splitter splitter = Splitter::v2);
 
 }  // namespace frag

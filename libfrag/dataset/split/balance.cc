@@ -38,6 +38,7 @@ struct Problem {
   std::vector<std::vector<Portion>> portions;  // by group
   std::vector<std::uint64_t> keys;             // by group
   std::vector<std::size_t> open;               // groups without a settled split
+  bool first_needs_all = false;
 };
 
 // One assignment of all groups, and its cost.
@@ -47,6 +48,7 @@ class Balance {
       : groups_(problem.portions),
         rows_(problem.rows),
         wanted_(problem.wanted),
+        weight_of_first_(problem.first_needs_all ? rows_ * wanted_.size() : 1),
         cells_(rows_ * wanted_.size()),
         split_of_(groups_.size()) {}
 
@@ -116,6 +118,7 @@ class Balance {
 
   // How the cost changes if the group is added to (sign 1) or taken from (sign -1) the split.
   Cost cost_of(std::size_t group, std::uint32_t split, int sign, Cost missing = kMissing) {
+    if (split == 0) missing *= weight_of_first_;
     Cost cost = 0;
     for (const Portion& portion : groups_[group]) {
       const Cell& at = cell(portion.row, split);
@@ -175,7 +178,8 @@ class Balance {
   const std::vector<std::vector<Portion>>& groups_;
   const std::size_t rows_;
   const std::span<const std::int64_t> wanted_;
-  std::vector<Cell> cells_;  // by split, then row
+  const std::size_t weight_of_first_;  // of a class that the first split lacks
+  std::vector<Cell> cells_;            // by split, then row
   std::vector<std::uint32_t> split_of_;
   Cost cost_ = 0;
   std::uint64_t work_ = 0;
@@ -250,9 +254,11 @@ std::vector<std::size_t> order_of(const Problem& problem, std::uint64_t start) {
 }  // namespace
 
 std::vector<std::uint32_t> balance_groups(std::span<const SplitGroup> groups,
-                                          std::span<const double> shares, std::uint64_t seed) {
+                                          std::span<const double> shares, std::uint64_t seed,
+                                          bool first_needs_all) {
   if (shares.size() == 1) return std::vector<std::uint32_t>(groups.size(), 0);
-  const Problem problem = describe(groups, shares, seed);
+  Problem problem = describe(groups, shares, seed);
+  problem.first_needs_all = first_needs_all;
   Balance settled(problem);
   for (std::size_t i = 0; i < groups.size(); ++i) {
     if (groups[i].split) settled.put(i, *groups[i].split);

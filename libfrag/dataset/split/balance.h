@@ -26,8 +26,10 @@ struct SplitGroup {
 //   2. the squared differences between the wanted and the actual shares of the fragments, summed
 //      over the splits of every class and of all classes together.
 // `seed` chooses between results that are equally good. Settled groups keep their split. `groups`
-// are sorted by name.
+// are sorted by name. With `first_needs_all`, a class that the first split lacks counts more than
+// all other such pairs.
 std::vector<std::uint32_t> balance_groups(std::span<const SplitGroup> groups,
-                                          std::span<const double> shares, std::uint64_t seed);
+                                          std::span<const double> shares, std::uint64_t seed,
+                                          bool first_needs_all = false);
 
 }  // namespace frag

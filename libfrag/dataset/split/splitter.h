@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The versions of how groups are assigned to splits; assign.h describes both.
+// The versions of how groups are assigned to splits; assign.h describes all.
 #pragma once
 
 namespace frag {
 
-// A dataset keeps its version when images are added; `frag split` uses the newest.
+// A dataset keeps its version when images are added; `frag split` uses the newest that it needs.
 enum class Splitter {
   v1 = 1,  // by the most frequent class of a group, in a keyed order
   v2 = 2,  // by all classes of a group, with a search for the nearest shares
+  v3 = 3,  // the same by the classes in the masks, and train gets each of them first
 };
-inline constexpr Splitter kNewestSplitter = Splitter::v2;
+inline constexpr Splitter kNewestSplitter = Splitter::v3;
 
 }  // namespace frag

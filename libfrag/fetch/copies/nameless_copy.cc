@@ -33,6 +33,11 @@ Tables nameless_tables(const DatasetFolder& dataset, const CopiedFragments& frag
   Recipe& recipe = tables.recipe;
   if (!fragments) {
     if (catalog.recipe().labels.within_sources()) recipe.labels = catalog.recipe().labels;
+    // The masks are stored, and earlier workers know neither a table nor a region.
+    LabelRule& rule = recipe.labels;
+    if (!rule.places_files())
+      (rule.from == LabelsFrom::mask ? rule.mask : rule.annotations) = "{name}";
+    rule.table = rule.region = "";
     return tables;
   }
   recipe.fit = fragments->fit;

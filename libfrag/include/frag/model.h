@@ -119,6 +119,7 @@ struct PredictOptions {
   double default_pixel_size = 0;          // as `pixel_size`, but only for files that state none
   std::filesystem::path result_folder{};  // to write, for `fragtrain study`; empty: none
   bool workers_only = false;  // with an invitation, this machine does not compute beside the grid
+  std::filesystem::path image_table{};  // says which files of one folder are images; empty: none
 };
 
 // A larger image gets no map in memory, but a warning. A map of probabilities may have four times
@@ -283,6 +284,8 @@ struct TrainOptions {
   std::filesystem::path colours{};  // a table with the columns class and colour
   bool warm_start = false;    // a network of pixels begins with that of the last run in `output`
   bool workers_only = false;  // as in PredictOptions
+  // plan_of_training() writes the table of images and survey.png there; empty: nowhere.
+  std::filesystem::path table_folder{};
 };
 
 struct TrainedModel {

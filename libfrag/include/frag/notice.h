@@ -30,13 +30,21 @@ struct Remedy {
 };
 
 struct Notice {
+  // One of the answers to a question.
+  struct Answer {
+    std::string text{};                       // what it means
+    std::vector<Remedy::Setting> settings{};  // all of them together say so
+
+    bool operator==(const Answer&) const = default;
+  };
+
   // Of no kind, so that it is only shown.
   Notice(std::string text = {});  // NOLINT(google-explicit-constructor): most are plain texts
   Notice(const char* text);       // NOLINT(google-explicit-constructor)
   Notice(std::string its_kind, std::string its_statement, Remedy its_remedy = {},
          std::map<std::string, double> its_figures = {});
 
-  // The statement, and then the remedy as the options of a command.
+  // The statement, and then the remedy and each answer as the options of a command.
   std::string text() const;
   // The same notice with these words before its statement, such as the name of a file.
   Notice after(const std::string& words) const;
@@ -47,6 +55,8 @@ struct Notice {
   std::string statement;  // what is the case, without advice
   Remedy remedy;
   std::map<std::string, double> figures;
+  std::vector<Answer> answers{};  // if it is a question
+  std::string command{};          // to which the settings of an answer are added; may be empty
 };
 
 // The data behind lists of texts, such as the notes of a cut. A value.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <optional>
@@ -15,6 +16,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/labels/scan_notes.h"
 
 namespace frag {
 namespace {
@@ -81,6 +83,12 @@ bool lacks_only_labels(const LeftOut& left) {
          left.reason == LeftOutFor::no_match;
 }
 
+void sort_by_names(SourceScan& scan) {
+  std::ranges::stable_sort(scan.files, {}, &LabelledFile::name);
+  std::ranges::stable_sort(scan.left_out, {}, &LeftOut::name);
+  std::ranges::stable_sort(scan.passed, {}, &PassedOver::name);
+}
+
 class FieldJoiner {
  public:
   FieldJoiner(fs::path images, SourceScan scan)
@@ -97,9 +105,7 @@ class FieldJoiner {
     pass_over(found.unmarked, kUnmarked);
     pass_over(found.thumbnails, kOfChannel);
     require_a_field(marks);
-    std::ranges::stable_sort(scan_.files, {}, &LabelledFile::name);
-    std::ranges::stable_sort(scan_.left_out, {}, &LeftOut::name);
-    std::ranges::stable_sort(scan_.passed, {}, &PassedOver::name);
+    sort_by_names(scan_);
     return std::move(scan_);
   }
 
@@ -177,6 +183,30 @@ class FieldJoiner {
   std::set<std::string> in_fields_;
 };
 
+// The rule beside a table of images says what the files without a row are.
+void place_by_rule(SourceScan& scan, const std::function<SourceScan()>& scan_by_rule) {
+  std::set<std::string> open;
+  std::erase_if(scan.left_out, [&open](const LeftOut& one) {
+    return one.reason == LeftOutFor::unlisted && !one.has_row && open.insert(one.name).second;
+  });
+  if (open.empty()) return;
+  SourceScan ruled = scan_by_rule();
+  std::set<std::string> placed;
+  for (LabelledFile& file : ruled.files) {
+    if (!open.contains(file.name)) continue;
+    placed.insert(file.name);
+    file.others.resize(scan.other_columns.size());
+    scan.files.push_back(std::move(file));
+  }
+  const auto is_open = [&open](const auto& one) { return open.contains(one.name); };
+  std::ranges::copy_if(ruled.left_out, std::back_inserter(scan.left_out), is_open);
+  std::ranges::copy_if(ruled.passed, std::back_inserter(scan.passed), is_open);
+  sort_by_names(scan);
+  if (!placed.empty())
+    scan.notes.push_back("the table has no row for " + count_of(placed.size(), "image") + " (" +
+                         some_of(placed) + "), so the rule of --labels has placed them");
+}
+
 }  // namespace
 
 ChannelFields find_channel_fields(const std::vector<std::string>& names,
@@ -215,8 +245,17 @@ SourceScan scan_for_recipe(const fs::path& images, const Recipe& recipe, Decoder
   for (LabelledFile& entry : scan.files) {
     if (entry.micrometres_per_pixel == 0) entry.micrometres_per_pixel = recipe.pixel_size;
   }
-  if (recipe.channel_files.empty()) return scan;
-  return FieldJoiner(images, std::move(scan)).run(recipe.channel_files);
+  const std::size_t listed = scan.files.front().channel_files.size();
+  if (listed > 0 && listed != recipe.channel_files.size())
+    throw Error(Errc::bad_input, recipe.labels.table + " has " + count_of(listed, "channel") +
+                                     ", so channel_files must have as many marks, or be left out");
+  if (listed == 0 && !recipe.channel_files.empty())
+    scan = FieldJoiner(images, std::move(scan)).run(recipe.channel_files);
+  if (recipe.labels.table.empty() || !recipe.labels.places_files()) return scan;
+  Recipe of_rule = recipe;
+  of_rule.labels.table.clear();
+  place_by_rule(scan, [&] { return scan_for_recipe(images, of_rule, decoder); });
+  return scan;
 }
 
 }  // namespace frag

@@ -34,7 +34,9 @@ Json or_null(const std::optional<T>& value) {
 
 std::vector<fs::path> further_label_files(const LabelledFile& entry) {
   const fs::path of_yolo = yolo_classes_of(entry.labels).file;
-  return of_yolo.empty() ? entry.class_masks : std::vector{of_yolo};
+  std::vector<fs::path> files = of_yolo.empty() ? entry.class_masks : std::vector{of_yolo};
+  if (!entry.region.empty()) files.push_back(entry.region);
+  return files;
 }
 
 FileState state_of(std::span<const LabelledFile> entries, const LabelRule& rule) {

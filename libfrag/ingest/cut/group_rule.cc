@@ -33,7 +33,8 @@ std::string GroupRule::group_of(const std::string& name) const {
                   "\" does not match its path. The expression must match every source");
 }
 
-std::optional<std::string> GroupRule::group_if_any(const std::string& name) const {
+std::optional<std::string> GroupRule::group_if_any(const std::string& name,
+                                                   std::string* before) const {
   if (!impl_) return name;
   std::vector<re2::StringPiece> found(static_cast<std::size_t>(impl_->captures) + 1);
   const std::string path = normal_form(name);
@@ -41,7 +42,13 @@ std::optional<std::string> GroupRule::group_if_any(const std::string& name) cons
                                static_cast<int>(found.size())) ||
       found[static_cast<std::size_t>(impl_->wanted)].empty())
     return std::nullopt;
-  return std::string(found[static_cast<std::size_t>(impl_->wanted)]);
+  const re2::StringPiece group = found[static_cast<std::size_t>(impl_->wanted)];
+  if (before != nullptr) before->assign(path.data(), group.data());
+  return std::string(group);
+}
+
+int GroupRule::captures() const {
+  return impl_ ? impl_->captures : 0;
 }
 
 }  // namespace frag

@@ -21,8 +21,10 @@ class GroupRule {
   bool is_given() const { return impl_ != nullptr; }
   // Errc::bad_input names the source if the expression does not match.
   std::string group_of(const std::string& name) const;
-  // nullopt instead of that error.
-  std::optional<std::string> group_if_any(const std::string& name) const;
+  // nullopt instead of that error. `before` gets the part of the name before the group.
+  std::optional<std::string> group_if_any(const std::string& name,
+                                          std::string* before = nullptr) const;
+  int captures() const;
 
  private:
   struct Impl;

@@ -98,7 +98,7 @@ std::string resplit(const std::filesystem::path& folder, const ResplitOptions& o
     kept.restore(id);
     return id;
   }
-  tables.splitter = kNewestSplitter;
+  tables.splitter = splitter_for(tables);
   assign_splits(tables, parse_split(recipe.split), recipe.seed);
   kept.keep();
   return publish_version(old, tables, keep_days_of_split(old, tables));

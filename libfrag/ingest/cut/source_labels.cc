@@ -5,7 +5,9 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/dataset/source_pixels.h"
+#include "libfrag/image/formats/formats.h"
 #include "libfrag/labels/masks/mask_file.h"
+#include "libfrag/labels/masks/valid_region.h"
 #include "libfrag/labels/outlines/outlines_of_image.h"
 #include "libfrag/labels/outlines/shown_outlines.h"
 
@@ -70,17 +72,21 @@ Placement at_full_resolution(Placement placement, const PageInfo& page) {
   return placement;
 }
 
-ShownOutlines open_outlines(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
-                            const Source& row) {
+OutlinedPage outlined_page(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
+                           const Source& row) {
   OutlinedPage page{.info = file.info(row.page, row.picked),
                     .page = row.page,
                     .is_chosen = is_page_chosen(entry, recipe),
                     .decoder = file.decoder(),
                     .rest = recipe.labels.rest};
   if (file.pages() > 1) page.slices = slices_of_stack(entry.path, file.pages());
-  const bool is_shared = !is_per_source(recipe.labels.annotations);
-  return show_outlines(outlines_of_image(entry, is_shared, file.decoder()), page,
-                       recipe.labels.classes);
+  return page;
+}
+
+ShownOutlines open_outlines(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
+                            const Source& row) {
+  return show_outlines(outlines_of_image(entry, file.decoder()),
+                       outlined_page(entry, file, recipe, row), recipe.labels.classes);
 }
 
 // Programs differ in whether they apply the tag, so neither reading is always right.
@@ -117,10 +123,8 @@ SourceLabels labels_of_mask(MaskFile mask, const Placement& placement, const Pag
   return labels;
 }
 
-}  // namespace
-
-SourceLabels read_source_labels(const LabelledFile& entry, const ImageFile& file,
-                                const Recipe& recipe, const Source& row, bool with_mask) {
+SourceLabels labels_everywhere(const LabelledFile& entry, const ImageFile& file,
+                               const Recipe& recipe, const Source& row, bool with_mask) {
   const Placement placement = placement_of(entry, file, recipe, row);
   const PageInfo page = file.info(row.page, row.picked);
   if (recipe.labels.from == LabelsFrom::mask)
@@ -133,6 +137,49 @@ SourceLabels read_source_labels(const LabelledFile& entry, const ImageFile& file
   return {
       draw_annotations(grid, shown.annotations, shown.classes), shown.classes, shown.notes,
       with_mask ? std::optional(draw_mask(grid, shown.annotations, shown.classes)) : std::nullopt};
+}
+
+// 0 inside.
+LabelImage region_of_source(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
+                            const Source& row) try {
+  const Placement placement = placement_of(entry, file, recipe, row);
+  if (looks_like_image(entry.region))
+    return region_in_mask(entry.region, {row.page, file.pages(), true, file.decoder()}, placement);
+  OutlinedPage page = outlined_page(entry, file, recipe, row);
+  const StackSlice slice = page.slices.at(row.page);
+  page = {.info = page.info, .decoder = page.decoder};
+  return draw_mask({at_full_resolution(placement, page.info), page.info.width, page.info.height,
+                    CellGrid::kMaxCell},
+                   show_outlines(outlines_of_region(entry.region, slice), page, {}).annotations,
+                   std::array{std::string(kInsideRegion)});
+} catch (const Error& error) {
+  throw Error(error.code(), error.notice().after("its region: "));
+}
+
+}  // namespace
+
+SourceLabels read_source_labels(const LabelledFile& entry, const ImageFile& file,
+                                const Recipe& recipe, const Source& row, bool with_mask) {
+  if (entry.region.empty()) return labels_everywhere(entry, file, recipe, row, with_mask);
+  SourceLabels labels = labels_everywhere(entry, file, recipe, row, true);
+  const LabelImage region = region_of_source(entry, file, recipe, row);
+  LabelImage& mask = labels.mask.value();
+  for (std::size_t tile = 0; tile < mask.tiles(); ++tile) {
+    Image numbers = mask.part(mask.box_of(tile));
+    const Image inside = region.part(mask.box_of(tile));
+    for (std::int64_t y = 0; y < numbers.height(); ++y) {
+      std::transform(numbers.row(y), numbers.row(y) + numbers.width(), inside.row(y),
+                     numbers.row(y),
+                     [](std::uint8_t own, std::uint8_t in) { return in == 0 ? own : kUnlabelled; });
+    }
+    mask.set(tile, numbers);
+  }
+  const Placement whole = Placement::whole(mask.width(), mask.height());
+  const CellGrid grid = CellGrid::for_tile(whole, mask.width(), mask.height(), recipe.tile);
+  const std::string cells = mask.resized(grid.columns(), grid.rows()).packed();
+  labels.map = LabelMap({whole, grid.columns(), grid.rows(), 1}, {cells.begin(), cells.end()});
+  if (!with_mask) labels.mask.reset();
+  return labels;
 }
 
 void require_labels(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,

@@ -35,6 +35,11 @@ std::uint32_t number_of_split(const std::vector<SplitShare>& splits, const std::
 
 }  // namespace
 
+Splitter splitter_for(const Tables& tables) {
+  const bool divides = parse_split(tables.recipe.split).size() > 1;
+  return divides && !tables.mask_classes.empty() ? Splitter::v3 : Splitter::v2;
+}
+
 void assign_splits(Tables& tables, const std::vector<SplitShare>& wanted, std::uint64_t seed,
                    std::span<const std::optional<std::string>> stated) {
   const bool all_stated = !stated.empty() && std::all_of(stated.begin(), stated.end(),
@@ -47,7 +52,14 @@ void assign_splits(Tables& tables, const std::vector<SplitShare>& wanted, std::u
     SplitItem item{source.group, source.class_number, source.fragments, std::nullopt};
     if (!stated.empty() && stated[i]) item.split = number_of_split(splits, *stated[i], source);
     first_item.push_back(items.size());
-    if (source.kept.empty()) {
+    if (tables.splitter >= Splitter::v3 && source.mask && !source.mask->classes.empty()) {
+      for (const MaskClass& one : source.mask->classes) {
+        item.class_number = static_cast<std::uint32_t>(
+            std::ranges::find(tables.mask_classes, one.name) - tables.mask_classes.begin());
+        item.fragments = one.pixels;
+        items.push_back(item);
+      }
+    } else if (source.kept.empty()) {
       items.push_back(item);
     } else {
       for (const KeptClass& kept : source.kept) {

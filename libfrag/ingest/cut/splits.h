@@ -16,6 +16,9 @@
 
 namespace frag {
 
+// For a new split. Earlier releases can read the dataset unless it needs the newest.
+Splitter splitter_for(const Tables& tables);
+
 // Sets every source's split. `stated` names the split of sources that are already assigned, and is
 // nullopt for the others; empty: none is assigned. If all are assigned, exactly the stated splits
 // exist. Errors as choose_splits(), and Errc::bad_input for a stated split that is not in `splits`.

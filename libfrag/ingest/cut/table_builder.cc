@@ -241,6 +241,8 @@ Tables TableBuilder::finish() {
   unite_tied();
   if (group_table_) group_table_->apply(tables_, settled, originals());
   if (replaces_old_) require_one_split_per_group(stated);
+  if (!grows() && std::count(stated.begin(), stated.end(), std::nullopt) > 0)
+    tables_.splitter = splitter_for(tables_);
   // A group of the old dataset keeps its split, whatever a label table says about its new members:
   // a group in two splits would be an error.
   assign_splits(tables_, parse_split(tables_.recipe.split), tables_.recipe.seed, stated);

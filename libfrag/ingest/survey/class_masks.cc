@@ -20,7 +20,7 @@
 namespace frag {
 namespace {
 
-constexpr std::size_t kComparedImages = 6, kMostReadImages = 24;
+constexpr std::size_t kComparedImages = 24;
 // Of the smaller of two classes. Outlines that were drawn one by one overlap a little.
 constexpr double kMostOverlapOfClasses = 0.2;
 // Observers agree on more than this share of their union. A nucleus covers less of its cell.
@@ -31,6 +31,8 @@ constexpr double kShareOfOneValue = 0.99, kShareIfSoft = 0.6;
 constexpr std::size_t kValuesOfSoftEdges = 16;
 
 enum class MaskKinship { classes, unclear, alternatives };
+// Of the labels, what lies in the region in which they were drawn.
+constexpr double kLeastInRegion = 0.97;
 
 struct PaintedPixels {
   std::vector<bool> pixels;
@@ -65,9 +67,9 @@ std::optional<PaintedPixels> painted_pixels(const std::filesystem::path& file) {
   return found;
 }
 
-// Absent if they have no image in common.
+// Absent if they have no image in common. `encloses`: whether `other` may be the region of `one`.
 std::optional<MaskKinship> kinship_of(const std::filesystem::path& folder, const LabelSource& one,
-                                      const LabelSource& other) {
+                                      const LabelSource& other, bool* encloses = nullptr) {
   std::set<std::string_view> taken;
   for (const LabelledPair& pair : other.pairs) taken.insert(pair.label);
   std::vector<std::pair<std::string, std::string>> both;
@@ -80,7 +82,7 @@ std::optional<MaskKinship> kinship_of(const std::filesystem::path& folder, const
   if (both.empty()) return std::nullopt;
   double first = 0, second = 0, shared = 0;
   std::set<std::pair<std::optional<MaskColour>, std::optional<MaskColour>>> paints;
-  for (std::size_t compared = 0; const auto& [own, theirs] : evenly_chosen(both, kMostReadImages)) {
+  for (const auto& [own, theirs] : evenly_chosen(both, kComparedImages)) {
     const auto a = painted_pixels(folder / own), b = painted_pixels(folder / theirs);
     if (!a || !b || a->pixels.size() != b->pixels.size()) return MaskKinship::alternatives;
     if (a->count == 0 || b->count == 0) continue;
@@ -89,7 +91,10 @@ std::optional<MaskKinship> kinship_of(const std::filesystem::path& folder, const
     second += b->count;
     for (std::size_t i = 0; i < a->pixels.size(); ++i)
       shared += a->pixels[i] && b->pixels[i] ? 1 : 0;
-    if (++compared == kComparedImages) break;
+  }
+  if (encloses != nullptr) {
+    *encloses = shared > kLeastInRegion * first && kLeastInRegion * second > first &&
+                std::ranges::all_of(paints, [](const auto& two) { return two.second.has_value(); });
   }
   if (shared > kLeastIouOfAlternatives * (first + second - shared))
     return MaskKinship::alternatives;
@@ -127,6 +132,18 @@ LabelSource union_of(const std::vector<LabelSource>& sets) {
 void join_class_masks(const std::filesystem::path& folder, std::vector<LabelSource>& sources) {
   std::vector<LabelSource> ranked = sources;
   std::ranges::stable_sort(ranked, std::greater(), &LabelSource::weight);
+  for (const LabelSource& one : ranked) {
+    if (2 * one.weight() <= ranked.front().weight()) break;
+    for (const LabelSource& other : ranked) {
+      bool encloses = false;
+      if (!other.is_constant && !names_result(other.labels) && other.labels != one.labels)
+        kinship_of(folder, one, other, &encloses);
+      if (encloses)
+        sources.emplace_back(one).needs.push_back(
+            {"region", other.labels,
+             other.pairs.front().label + " marks the region in which they are valid"});
+    }
+  }
   std::vector<LabelSource> family;
   for (auto first = ranked.begin(); first != ranked.end() && family.size() < 2; ++first) {
     if (2 * first->weight() <= ranked.front().weight()) return;

@@ -129,9 +129,17 @@ std::string expression_of_reading(const Proposal& reading) {
 void exclude_unmatched(const std::vector<std::string>& all, const std::vector<std::string>& images,
                        Proposal& reading) {
   const PathRule rule(expression_of_reading(reading));
+  const auto class_of = [&](const std::string& name) {
+    return rule.match(name).value_or(PathParts()).class_name;
+  };
+  std::map<std::string, std::size_t> counts;
+  for (const std::string& name : images) ++counts[class_of(name)];
+  counts.erase("");
   std::vector<std::string> kept;
   std::ranges::copy_if(images, std::back_inserter(kept),
-                       [&](const std::string& name) { return rule.match(name).has_value(); });
+                       [&](const std::string& name) { return counts[class_of(name)] > 1; });
+  if (std::ranges::count_if(counts, [](auto& one) { return one.second > 1; }) < 2)
+    reading.value = "";
   if (const auto exclusion = exclusion_beyond(all, kept, ""))
     reading.more.emplace_back("exclude", exclusion->value);
 }

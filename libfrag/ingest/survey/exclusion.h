@@ -19,7 +19,8 @@ std::optional<Proposal> exclusion_beyond(const std::vector<std::string>& all,
                                          const std::string& why);
 
 // Gives a reading of folders or of an expression the option that leaves out all files of `all`
-// but those of `images` that have a class in it.
+// but those of `images` that share a class with another. It loses its value if under two classes
+// remain.
 void exclude_unmatched(const std::vector<std::string>& all, const std::vector<std::string>& images,
                        Proposal& reading);
 // The rule of such a reading.

@@ -76,6 +76,21 @@ class MaskFinder {
     return sources;
   }
 
+  // A dark control is as flat as a mask, and may be called "no-label". But it has no painted areas,
+  // and its borders are not those of another image. Blank files say nothing either way.
+  bool is_evident(const LabelSource& source) {
+    constexpr std::size_t kLookedAt = 24;
+    int votes = 0;
+    for (const LabelledPair& pair : evenly_chosen(source.pairs, kLookedAt)) {
+      if (pair.label.ends_with('/')) return true;
+      const Glance& mask = glance(pair.label);
+      if (mask.is_seen && mask.sketch.empty()) continue;
+      votes += !mask.is_seen || mask.has_areas || follows(pair) ? 1 : -1;
+      if (std::abs(votes) == kJudgedMasks) break;
+    }
+    return votes > 0;
+  }
+
  private:
   const Glance& glance(const std::string& name) {
     throw_if_stopped();
@@ -119,7 +134,10 @@ class MaskFinder {
     const bool is_clear = is_named && names_mask_clearly(words_beyond(pair.label, pair.image));
     if (!mask.is_drawn && !mask.is_painted && !(is_clear && mask.is_flat)) return false;
     const Glance& image = glance(pair.image);
-    if (is_named) return can_cover(image, mask) && (is_clear || !image.is_drawn);
+    // If a mask is a few pixels off, the cut names both sizes.
+    const bool is_near = 10 * std::abs(mask.edge() - image.edge()) < image.edge();
+    if (is_named)
+      return (can_cover(image, mask) || (is_clear && is_near)) && (is_clear || !image.is_drawn);
     return image.width == mask.width && image.height == mask.height && !image.is_drawn &&
            !image.is_painted && !image.has_few_levels && (mask.is_drawn || !mask.is_figure);
   }
@@ -142,17 +160,18 @@ class MaskFinder {
     source.is_sure = is_called_mask(first) ||
                      (is_drawn && some.size() > 1 && (is_twin || mostly_follows(source)));
     // As the field of view in each image of a retina.
-    const bool is_constant = some.size() > 2 && std::ranges::all_of(some, [&](auto& pair) {
-                               return likeness(glance(first.label), glance(pair.label)) > kSameMask;
-                             });
-    for (const bool doubt : {!source.is_sure, !is_drawn, !is_drawn && !is_painted, is_constant,
-                             names_result(words_beyond(first.label, first.image)),
-                             names_result(of_image) || names_mask(of_image),
-                             names_result(folder_of_name(first.image)) && !names_result(of_image),
-                             mostly([&](auto& pair) {
-                               return glance(pair.image).is_drawn || glance(pair.image).is_painted;
-                             }),
-                             std::ranges::all_of(source.pairs, lies_in_test)})
+    source.is_constant = some.size() > 2 && std::ranges::all_of(some, [&](auto& pair) {
+                           return likeness(glance(first.label), glance(pair.label)) > kSameMask;
+                         });
+    for (const bool doubt :
+         {!source.is_sure, !is_drawn, !is_drawn && !is_painted, source.is_constant,
+          names_result(words_beyond(first.label, first.image)),
+          names_result(of_image) || names_mask(of_image),
+          names_result(folder_of_name(first.image)) && !names_result(of_image),
+          mostly([&](auto& pair) {
+            return glance(pair.image).is_drawn || glance(pair.image).is_painted;
+          }),
+          std::ranges::all_of(source.pairs, lies_in_test)})
       source.doubts += doubt ? 1 : 0;
     add_crop(some, source);
     return source;
@@ -260,6 +279,14 @@ std::vector<LabelSource> find_masks(const std::filesystem::path& folder,
   files.insert(files.end(), more.begin(), more.end());
   std::ranges::sort(files);
   return MaskFinder(folder, images, trusts_names).run(files);
+}
+
+std::vector<std::string> evident_masks(const std::filesystem::path& folder,
+                                       const std::vector<std::string>& images) {
+  MaskFinder finder(folder, images, false);
+  std::vector<LabelSource> sources = finder.run(images);
+  std::erase_if(sources, [&](const LabelSource& one) { return !finder.is_evident(one); });
+  return masks_among(images, sources);
 }
 
 std::vector<std::string> masks_among(const std::vector<std::string>& images,

@@ -62,8 +62,9 @@ class OutlineFinder {
     entry.name = pair.image;
     entry.labels = folder_ / pair.label;
     entry.has_namesake = has_namesake;
+    entry.shares_labels = is_shared;
     try {
-      return outlines_of_image(entry, is_shared, kNewestDecoder);
+      return outlines_of_image(entry, kNewestDecoder);
     } catch (const Error& error) {
       if (error.code() == Errc::interrupted) throw;
       last_problem_ = error.what();

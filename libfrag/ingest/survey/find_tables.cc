@@ -280,10 +280,11 @@ class TableFinder {
     const std::optional<SourceScan> found = scan(labels, stated);
     if (!found) return;
     LabelSource source{LabelSource::table, labels, {}};
-    std::set<std::string> classes, splits;
+    std::map<std::string, std::size_t> classes;
+    std::set<std::string> splits;
     for (const LabelledFile& file : found->files) {
       if (!std::ranges::binary_search(images_, file.name)) continue;
-      classes.insert(file.class_name);
+      ++classes[file.class_name];
       if (file.split) splits.insert(*file.split);
       if (source.pairs.empty() || source.pairs.back().image != file.name)
         source.pairs.push_back({file.name, file.class_name});
@@ -292,6 +293,7 @@ class TableFinder {
     const auto of_classes = roles_of(columns).index_of(ColumnRole::class_name);
     source.names_classes =
         !of_classes || RE2::FullMatch(column_key(columns[*of_classes].title), kOfClasses);
+    source.has_lone_class = std::ranges::any_of(classes, [](auto& one) { return one.second == 1; });
     source.doubts = names_result(labels) ? 1 : 0;
     source.is_sure = source.doubts == 0;
     const std::optional<std::string> split = split_of_folder(std::filesystem::path(labels).stem());
@@ -331,34 +333,6 @@ std::string note_on_lists_of_splits(const std::filesystem::path& folder,
                                     const std::vector<std::string>& files) {
   if (std::ranges::none_of(files, is_table_name)) return {};
   return TableFinder(folder, images, false).note_on_splits(files);
-}
-
-std::vector<Proposal> classes_in_names(const std::vector<std::string>& images) {
-  std::vector<Proposal> readings;
-  for (const auto& [expression, verb] :
-       {std::pair{R"((?:^|/)(?P<class>\pL[^/\d]*?)[-_ .(]*\d[^/]*$)", "begin"},
-        {R"((?:^|/)(?P<class>[^/_ -]+)[-_ ][^/]*$)", "begin"},
-        {R"([-_ ](?P<class>[^/_ .-]+)\.[^/]+$)", "end"}}) {
-    const PathRule rule(expression);
-    std::map<std::string, std::size_t> counts;
-    std::size_t matched = 0;
-    for (const std::string& image : images) {
-      const std::optional<PathParts> parts = rule.match(image);
-      if (!parts || !class_name_problem(parts->class_name).empty()) continue;
-      ++counts[parts->class_name];
-      ++matched;
-    }
-    if (counts.size() < 2 || counts.size() > kMostFoundClasses || 3 * counts.size() > matched ||
-        2 * matched < images.size())
-      continue;
-    std::set<std::string> classes;
-    for (const auto& [name, count] : counts) classes.insert(name);
-    const std::string evidence =
-        std::string("the names ") + verb + " with the classes (" + some_of(classes) + ")";
-    if (std::ranges::count(readings, evidence, &Proposal::evidence) == 0)
-      readings.push_back({"labels", expression, evidence});
-  }
-  return readings;
 }
 
 }  // namespace frag

@@ -9,12 +9,14 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/dataset/recipe/label_pattern.h"
 #include "libfrag/dataset/recipe/path_rule.h"
 #include "libfrag/ingest/cut/channel_files.h"
 #include "libfrag/ingest/survey/companions.h"
 #include "libfrag/ingest/survey/exclusion.h"
 #include "libfrag/ingest/survey/folder_levels.h"
 #include "libfrag/ingest/survey/label_survey.h"
+#include "libfrag/ingest/survey/mask_survey.h"
 #include "libfrag/ingest/survey/strays.h"
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/scan_notes.h"
@@ -33,7 +35,12 @@ class FolderSurveyor {
     const LabelsFrom from = recipe_.labels.from;
     if (from == LabelsFrom::set) return {};
     // A table says itself which files are images.
-    if (from != LabelsFrom::csv || scope_.labels.states("labels")) read_layout();
+    if (scope_.labels.states("table")) {
+      if (!scope_.labels.states("values")) read_masks_of_table();
+    } else if (!recipe_.labels.has_rows() || scope_.labels.states("labels")) {
+      read_layout();
+    }
+    std::erase_if(found_.readings, [](const Proposal& one) { return one.value.empty(); });
     if (scope_.pixels) read_pixels(*scope_.pixels);
     return std::move(found_);
   }
@@ -85,6 +92,19 @@ class FolderSurveyor {
     found_.has_other_labels = true;
     found_.leaves_folders = !folders.readings.empty();
     take(std::move(other));
+  }
+
+  void read_masks_of_table() {
+    LabelRule rule;
+    rule.from = LabelsFrom::mask;
+    rule.table = scope_.labels.value_of("table");
+    LabelSource masks{LabelSource::masks, rule.table, {}};
+    for (const LabelledFile& file : scan_sources(images_, rule).files) {
+      if (!file.class_masks.empty()) return;  // only the user can name those
+      masks.pairs.push_back({file.name, std::filesystem::absolute(file.labels)});
+    }
+    masks.labels = "{stem}" + lower_extension(masks.pairs.front().label);
+    take(survey_masks(images_, masks, scope_.labels));
   }
 
   void take(FolderSurvey other) {
@@ -246,8 +266,9 @@ std::vector<KeyText> take_open_keys(const std::filesystem::path& recipe, std::ve
            LabelsFrom::geojson;
   };
   const bool are_open =
-      labels.empty() ? !AskedRecipe(recipe, {}).states("labels")
-                     : is_mask_pattern(labels) || (masks == MaskSearch::always && are_outlines());
+      LabelScope{.stated = keys}.states("table") ? labels == "mask" || is_mask_pattern(labels)
+      : labels.empty()                           ? !AskedRecipe(recipe, {}).states("labels")
+                       : is_mask_pattern(labels) || (masks == MaskSearch::always && are_outlines());
   if (!are_open) return {};
   const auto is_open = [](const KeyText& key) {
     return key.first != "expression" &&

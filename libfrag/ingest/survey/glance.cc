@@ -135,6 +135,20 @@ auto unless_unreadable(const Look& look) -> decltype(look()) {
   }
 }
 
+// A border often continues in the row above. The specks of a dark image hardly ever do.
+bool has_areas(const Image& gray) {
+  std::int64_t changes = 0, shared = 0;
+  for (std::int64_t y = 1; y < gray.height(); ++y) {
+    for (std::int64_t x = 1; x < gray.width(); ++x) {
+      const auto level = deep_level(gray, x, y), left = deep_level(gray, x - 1, y);
+      changes += level != left ? 1 : 0;
+      shared +=
+          level != left && deep_level(gray, x, y - 1) != deep_level(gray, x - 1, y - 1) ? 1 : 0;
+    }
+  }
+  return 4 * shared > changes;
+}
+
 }  // namespace
 
 Glance glance_at(const std::filesystem::path& file) {
@@ -154,7 +168,8 @@ Glance glance_at(const std::filesystem::path& file) {
                   looks_painted(image),
                   looks_like_figure(gray),
                   has_few_levels(gray),
-                  sketch_of(gray)};
+                  sketch_of(gray),
+                  has_few_levels(gray) && has_areas(gray)};
   });
 }
 

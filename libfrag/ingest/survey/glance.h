@@ -21,6 +21,7 @@ struct Glance {
   bool has_few_levels = false;  // no more than a mask, although they may form no areas
   // A small copy with mean 0 and length 1; empty if the image is blank or very large.
   std::vector<double> sketch{};
+  bool has_areas = false;  // its few levels lie in areas or lines, unlike the noise of a camera
 
   std::int64_t edge() const { return std::max(width, height); }
 };

@@ -30,6 +30,8 @@ struct LabelSource {
   bool states_splits = false;
   std::string problem{};            // why its files cannot be used
   std::set<std::string> classes{};  // of some outlines
+  bool has_lone_class = false;      // a table gives it to only one image
+  bool is_constant = false;         // all its masks are alike
 
   double weight() const { return static_cast<double>(pairs.size()) / std::pow(4.0, doubts); }
 };
@@ -40,8 +42,11 @@ std::vector<LabelSource> find_masks(const std::filesystem::path& folder,
                                     const std::vector<std::string>& images,
                                     const std::vector<std::string>& more = {},
                                     bool trusts_names = false);
+// Those of `images` whose contents leave no doubt that they are the masks of others, sorted.
+std::vector<std::string> evident_masks(const std::filesystem::path& folder,
+                                       const std::vector<std::string>& images);
 // Replaces sets of masks that each show one class by their union. If they may also be alternatives,
-// it adds the union as a rival.
+// it adds the union as a rival, and likewise the reading that one is the region of another.
 void join_class_masks(const std::filesystem::path& folder, std::vector<LabelSource>& sources);
 // The words by which the patterns of such a union differ.
 std::vector<std::string> classes_in_patterns(const std::string& joined);
@@ -71,8 +76,5 @@ std::string note_on_table_of_groups(const std::filesystem::path& folder,
 std::string note_on_lists_of_splits(const std::filesystem::path& folder,
                                     const std::vector<std::string>& images,
                                     const std::vector<std::string>& files);
-
-// Expressions that take classes from the beginning or the end of the files' names.
-std::vector<Proposal> classes_in_names(const std::vector<std::string>& images);
 
 }  // namespace frag

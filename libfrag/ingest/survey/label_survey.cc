@@ -18,6 +18,7 @@
 #include "libfrag/ingest/survey/folder_levels.h"
 #include "libfrag/ingest/survey/mask_survey.h"
 #include "libfrag/ingest/survey/name_words.h"
+#include "libfrag/ingest/table/name_question.h"
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/labels.h"
 #include "libfrag/labels/scan_notes.h"
@@ -153,6 +154,10 @@ std::vector<std::string> LabelSurvey::masks_beside() const {
 std::vector<std::string> LabelSurvey::search() {
   if (scope_.masks != MaskSearch::never && !scope_.states("columns"))
     sources_ = find_masks(folder_, images_);
+  std::erase_if(sources_, [this](const LabelSource& one) {
+    return scope_.states("region") && (one.labels == scope_.value_of("region") ||
+                                       std::ranges::count(one.needs, "region", &Proposal::key) > 0);
+  });
   // Each channel of a field would pair with its mask.
   for (std::size_t i = sources_.size(); i-- > 0;) {
     const auto has_same_masks = [&](const LabelSource& other) {
@@ -289,7 +294,10 @@ Proposal LabelSurvey::reading_of(const LabelSource& source) const {
   Proposal reading{"labels", source.labels, evidence_of_source(source)};
   if (source.kind == LabelSource::outlines && scope_.trains)
     reading.more.emplace_back("per", "pixel");
-  for (const Proposal& need : source.needs) reading.more.emplace_back(need.key, need.value);
+  for (const Proposal& need : source.needs) {
+    reading.more.emplace_back(need.key, need.value);
+    if (need.key == "region") reading.evidence += ", and " + need.evidence;
+  }
   return reading;
 }
 
@@ -352,14 +360,18 @@ FolderSurvey LabelSurvey::without_sources(const FolderClasses& folders) const {
     return found;
   }
   if (sign.empty() && classes.size() > 1 && !are_no_classes) return found;
-  if (scope_.trains) found.readings = classes_in_names(folders.images);
+  // Classes from names would ignore the annotations that were just found.
+  NameQuestion names =
+      scope_.trains && sign.empty() ? ask_about_names(folders.images) : NameQuestion();
+  found.readings = std::move(names.readings);
   for (Proposal& reading : found.readings) exclude_unmatched(all_, folders.images, reading);
   if (sign.empty() && found.readings.empty() && !are_no_classes) return found;
-  if (classes.size() > 1)
+  if (classes.size() > 1 && (sign.empty() || may_be_classes(folders)))
     found.readings.insert(found.readings.end(), folders.readings.begin(), folders.readings.end());
   found.problem = sign.empty()
                       ? "no folders look like classes, and there are no masks, outlines or tables"
                       : sign;
+  if (!names.text.empty()) found.problem += ". " + names.text;
   return found;
 }
 
@@ -408,8 +420,10 @@ FolderSurvey LabelSurvey::weigh(const FolderClasses& folders) {
   found.readings.clear();
   found.learned_splits.clear();
   std::string unusable;
-  for (const LabelSource& one : best)
-    std::ranges::move(readings_of(one, unusable), std::back_inserter(found.readings));
+  for (const LabelSource& one : best) {
+    if (!one.has_lone_class)
+      std::ranges::move(readings_of(one, unusable), std::back_inserter(found.readings));
+  }
   if (likelier == Likelier::either) {
     found.readings.insert(found.readings.end(), folders.readings.begin(), folders.readings.end());
     found.problem = "the folders may be the classes, but the images have other labels too";
@@ -422,6 +436,9 @@ FolderSurvey LabelSurvey::weigh(const FolderClasses& folders) {
                   (first.kind == LabelSource::masks ? "masks" : "outlines") + " fit the images"
             : "some images may be the masks of others";
   }
+  if (first.kind == LabelSource::masks && best.size() > 1 && likelier == Likelier::source)
+    found.problem +=
+        "; a further set can be a class, the region in which the labels are valid, or nothing";
   if (std::ranges::any_of(best, [&](auto& one) { return outlines_other_class(one, first); }))
     found.problem += "; to learn all their classes, save the outlines of each image in one file";
   if (!unusable.empty() && unusable != found.problem) found.problem += "; " + unusable;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <map>
 #include <string>
@@ -11,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "frag/notice.h"
 #include "libfrag/base/shell_word.h"
 
 namespace frag {
@@ -23,17 +25,24 @@ struct Proposal {
   std::vector<std::pair<std::string, std::string>> more{};  // options that a reading needs too
 
   // Without the further options that `command` has already.
-  std::string option(std::string_view command = "") const {
-    const auto flag = [](std::string name) {
-      std::ranges::replace(name, '_', '-');
-      return "--" + name;
+  Notice::Answer answer(std::string_view command = "") const {
+    Notice::Answer all{evidence, {{key, value}}};
+    for (const auto& [name, word] : more) all.settings.push_back({name, word});
+    for (Remedy::Setting& one : all.settings) std::ranges::replace(one.option, '_', '-');
+    const auto is_given = [&](const Remedy::Setting& one) {
+      return std::ranges::any_of(std::array{" ", "="}, [&](const char* end) {
+        return command.find(" --" + one.option + end) != std::string_view::npos;
+      });
     };
-    std::string text = flag(key) + " " + shell_word(value);
-    for (const auto& [name, word] : more) {
-      if (command.find(" " + flag(name)) == std::string_view::npos)
-        text += " " + flag(name) + " " + shell_word(word);
-    }
-    return text;
+    all.settings.erase(std::remove_if(all.settings.begin() + 1, all.settings.end(), is_given),
+                       all.settings.end());
+    return all;
+  }
+  std::string option() const {
+    std::string text;
+    for (const auto& [name, word] : answer().settings)
+      text += " --" + name + " " + shell_word(word);
+    return text.substr(1);
   }
 };
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "libfrag/base/error.h"
+#include "libfrag/ingest/table/given_labels.h"
 
 namespace frag {
 
@@ -25,10 +26,11 @@ std::vector<KeyText> FolderSurvey::keys() const {
 
 void FolderSurvey::require_clear(const std::string& command) const {
   if (problem.empty()) return;
-  std::string text = problem;
-  for (const Proposal& reading : readings)
-    text += "\n  if " + reading.evidence + ":\n    " + command + " " + reading.option(command);
-  throw Error(Errc::bad_input, text);
+  Notice question("unclear_labels", problem);
+  question.command = command;
+  for (const Proposal& reading : readings) question.answers.push_back(reading.answer(command));
+  if (command.find(" --table") == std::string::npos) question.answers.push_back(answer_by_table());
+  throw Error(Errc::bad_input, question);
 }
 
 }  // namespace frag

@@ -46,7 +46,7 @@ struct FolderSurvey {
   bool leaves_folders = false;     // and the folders would have given classes
 
   std::vector<KeyText> keys() const;
-  // Errc::bad_input if there is a problem, with `command` and the option of each reading.
+  // Errc::bad_input if there is a problem, as a question with an answer for each reading.
   void require_clear(const std::string& command) const;
 };
 

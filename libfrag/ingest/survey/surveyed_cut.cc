@@ -16,9 +16,10 @@
 #include "libfrag/ingest/cut/group_notes.h"
 #include "libfrag/ingest/cut/splits.h"
 #include "libfrag/ingest/survey/folder_survey.h"
-#include "libfrag/ingest/survey/label_path.h"
 #include "libfrag/ingest/survey/source_groups.h"
 #include "libfrag/ingest/survey/specimen_rule.h"
+#include "libfrag/ingest/table/given_labels.h"
+#include "libfrag/labels/image_table.h"
 
 namespace frag {
 namespace {
@@ -49,9 +50,11 @@ std::vector<KeyText> open_keys_of(const CutRequest& request, std::vector<KeyText
   return take_open_keys(request.recipe, keys, MaskSearch::without_classes);
 }
 
-std::vector<KeyText> closed_keys(const CutRequest& request) {
-  std::vector<KeyText> keys = request.keys;
-  open_keys_of(request, keys);
+// Those that can be checked before an archive is unpacked, or a table is read.
+std::vector<KeyText> keys_besides_labels(std::vector<KeyText> keys) {
+  std::erase_if(keys, [](const KeyText& key) {
+    return key.first == "labels" || std::ranges::count(kLabelOptions, key.first) > 0;
+  });
   return keys;
 }
 
@@ -86,11 +89,12 @@ std::vector<std::string> notes_on_division(const Catalog& catalog) {
 }  // namespace
 
 SurveyedCut::SurveyedCut(const CutRequest& request)
-    : recipe_(request.recipe, closed_keys(request)),
+    : recipe_(request.recipe, keys_besides_labels(request.keys)),
       images_(usable_place(request)),
       notes_(images_.notes()) {
   std::vector<KeyText> keys = request.keys;
-  for (std::string& note : settle_label_path(keys, images_)) notes_.push_back(std::move(note));
+  for (std::string& note : settle_labels(keys, request.recipe, images_))
+    notes_.push_back(std::move(note));
   const std::vector<KeyText> open = open_keys_of(request, keys);
   recipe_ = AskedRecipe(request.recipe, std::move(keys));
   images_.enter_top_folder(labels_text(recipe_.provisional().labels));
@@ -146,8 +150,9 @@ void SurveyedCut::group_sources(const CutRequest& request, CutResult& result) co
   const SourceTable& sources = folder.catalog().sources();
   const SourceScan scan = scan_for_split(images(), folder.catalog().recipe(), nullptr, true);
   const Transcript repeated(Transcript::Mode::holds_back);  // the cut has read the same table
-  const SourceGroups groups =
-      survey_groups(folder, {request.groups, columns_of_sources(scan, sources), true, earlier_});
+  const SourceGroups groups = survey_groups(
+      folder, {request.groups, columns_of_sources(scan, sources),
+               !states_all_specimens(scan, folder.catalog().recipe().labels), earlier_});
   if (sources.size() > kMostCompared)
     notes.push_back("only exact copies are recognised of " + count_of(sources.size(), "image") +
                     ", because they are too many; frag check compares them all");

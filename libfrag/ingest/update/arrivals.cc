@@ -119,7 +119,7 @@ class ArrivalPlacer {
 
   NamedColumns columns_of(const std::vector<PlacedFile>& files) const {
     const Recipe& recipe = old_.catalog().recipe();
-    if (recipe.labels.from != LabelsFrom::csv) return {};
+    if (!recipe.labels.has_rows()) return {};
     return columns_of_files(scan_for_split(options_.images, recipe, &old_, true), files);
   }
 
@@ -278,7 +278,7 @@ Arrivals place_arrivals(const DatasetFolder& old, const std::vector<NextSource>&
   const auto is_as_stored = [](const NextSource& one) {
     return one.stored && !one.has_moved && !one.is_replaced;
   };
-  const bool has_table = old.catalog().recipe().labels.from == LabelsFrom::csv;
+  const bool has_table = old.catalog().recipe().labels.has_rows();
   if (!has_table && std::ranges::all_of(next, is_as_stored)) return {};
   return ArrivalPlacer(old, next, options, scan).run(follows_moves);
 }

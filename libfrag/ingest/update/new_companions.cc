@@ -17,7 +17,9 @@ std::set<std::string> new_companions(const Catalog& dataset, const KnownFiles& k
                                      std::vector<std::string>& notes) {
   // Tables, masks and outlines say themselves which files are images.
   const LabelsFrom from = dataset.recipe().labels.from;
-  if (from != LabelsFrom::folder && from != LabelsFrom::path) return {};
+  if ((from != LabelsFrom::folder && from != LabelsFrom::path) ||
+      dataset.recipe().labels.has_rows())
+    return {};
   std::vector<std::string> all;
   for (const LabelledFile& file : scan.files) all.push_back(file.name);
   const auto is_known = [&](const std::string& name) { return known.has(name); };

@@ -74,7 +74,7 @@ void NamedForWithdrawal::find_specimens(const Recipe& recipe,
     groups.insert(normal_form(source.row.group));
   }
   NamedColumns columns;
-  if (!options_.folder.empty() && recipe.labels.from == LabelsFrom::csv)
+  if (!options_.folder.empty() && recipe.labels.has_rows())
     columns = columns_of_files(scan_for_split(options_.folder, recipe, nullptr, true), files);
   const std::vector<Specimen> specimens = specimens_by_names(files, columns);
   std::map<std::string, std::size_t> first_of;

@@ -103,8 +103,8 @@ std::shared_future<ListedOutlines> shared_outlines(const std::filesystem::path& 
 
 }  // namespace
 
-Annotations outlines_of_image(const LabelledFile& entry, bool is_shared, Decoder decoder) {
-  if (is_shared) return shared_outlines(entry.labels, decoder).get().of(entry);
+Annotations outlines_of_image(const LabelledFile& entry, Decoder decoder) {
+  if (entry.shares_labels) return shared_outlines(entry.labels, decoder).get().of(entry);
   Annotations own = read_annotations(entry.labels, decoder);
   if (!lists_images(own.format)) return own;
   if (own.of_images.size() == 1) return own.of_images.front();

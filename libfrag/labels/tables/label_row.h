@@ -27,6 +27,11 @@ struct LabelRow {
   std::string foreign_path{};         // as written, if it is absolute or has ".."
   std::string problem{};              // why it cannot be used; it has no class then
 
+  // Only the table of images has these. Its paths count from the image folder.
+  std::string labels{}, region{};       // masks of several classes are joined by "|"
+  std::vector<std::string> channels{};  // empty if `path` has them all
+  std::string not_used{};               // the reason; it has no class then
+
   void set_aside(std::string why) {
     problem = std::move(why);
     class_name.clear();

@@ -39,7 +39,9 @@ class TableReader {
   TableReader(const std::string& name, const LabelRule& rule, const TableContext& context)
       : name_(name),
         files_(context.files),
-        literal_(context.decoder < Decoder::v3),
+        literal_(context.decoder < Decoder::v3 && rule.table.empty()),
+        is_exact_(!rule.table.empty()),
+        of_labels_(context.needs_labels ? title_of_labels(rule.from) : ""),
         keeps_others_(context.other_columns),
         search_{rule.columns, ColumnRole::class_name, !context.has_group_rule, literal_,
                 context.not_groups} {
@@ -53,6 +55,7 @@ class TableReader {
   }
 
   const ColumnSearch& search() const { return search_; }
+  bool is_exact() const { return is_exact_; }
 
   void take(const CsvRow& row, const std::string& problem) {
     if (!columns_) return take_header(row);
@@ -61,8 +64,12 @@ class TableReader {
       filled_[i] = filled_[i] || !row.fields[i].empty();
     LabelRow label;
     label.line = row.line;
-    label.class_name = class_of(row);
-    take_group(row, label);
+    if (is_exact_) {
+      take_exact(row, label);
+    } else {
+      label.class_name = class_of(row);
+      take_group(row, label);
+    }
     if (!problem.empty()) label.set_aside(problem);
     try {
       if (!label.class_name.empty()) take_labelled(row, label);
@@ -85,10 +92,14 @@ class TableReader {
            " (in a spreadsheet, type two apostrophes), or list labels.classes in a recipe";
   }
   std::string group_note() const { return note_on_group_column(header_, *columns_); }
-  std::vector<Notice> notes() const { return notes_on_columns(header_, *columns_, filled_); }
+  std::vector<Notice> notes() const {
+    return is_exact_ ? std::vector<Notice>() : notes_on_columns(header_, *columns_, filled_);
+  }
 
   std::vector<LabelRow> rows;  // in the table's order, also those without a class
   std::vector<std::string> other_titles;
+  std::map<std::string, std::string> keys;
+  std::set<LabelsFrom> kinds;
 
  private:
   struct BadRow : std::runtime_error {
@@ -115,13 +126,77 @@ class TableReader {
     label.micrometres_per_pixel = scale_of(row);
     for (const std::size_t i : others_) {
       const std::string cell = name_in_cell(row.fields[i]);
-      label.others.push_back(is_missing_value(cell) ? "" : cell);
+      label.others.push_back(is_exact_                ? exact_name(row.fields[i])
+                             : is_missing_value(cell) ? ""
+                                                      : cell);
     }
+  }
+
+  void take_exact(const CsvRow& row, LabelRow& label) {
+    const auto cell = [&](const std::string& title) {
+      const auto at = fixed_.find(title);
+      return at == fixed_.end() ? std::string() : row.fields[at->second];
+    };
+    const auto path = [&](const std::string& title) {
+      std::string written(trimmed(cell(title)));
+      std::ranges::replace(written, '\\', '/');
+      return is_missing_value(written) ? "" : written;
+    };
+    label.group = exact_name(text(row, ColumnRole::group));
+    label.not_used = exact_name(cell(kNotUsed));
+    label.region = path("region");
+    label.labels = path(of_labels_ == "class" ? "" : of_labels_);
+    while (fixed_.contains(kChannelColumn + std::to_string(label.channels.size() + 1)))
+      label.channels.push_back(path(kChannelColumn + std::to_string(label.channels.size() + 1)));
+    if (label.not_used.empty()) {
+      label.class_name = of_labels_ == "class"                         ? exact_name(cell("class"))
+                         : of_labels_.empty() || !label.labels.empty() ? "any"
+                                                                       : "";
+    }
+    for (const LabelsFrom from : {LabelsFrom::csv, LabelsFrom::mask, LabelsFrom::geojson}) {
+      if (label.not_used.empty() && !exact_name(cell(title_of_labels(from))).empty())
+        kinds.insert(from);
+    }
+    for (const char* key : kKeysInTable) {
+      const std::string own = exact_name(cell(key));
+      if (own.empty() || keys.emplace(key, own).first->second == own) continue;
+      refuse_line(name_, row.line,
+                  "the column " + in_quotes(key) + " has " + in_quotes(own) + " here, and " +
+                      in_quotes(keys[key]) + " above; it holds for all images, so make them equal");
+    }
+  }
+
+  // The columns of a table of images that have no ColumnRole count as used.
+  void find_fixed_columns(std::int64_t line) {
+    std::vector<std::string> titles{"class", "mask", "annotations", "region", kNotUsed};
+    titles.insert(titles.end(), kKeysInTable.begin(), kKeysInTable.end());
+    for (int channel = 1; channel <= kMostChannels; ++channel)
+      titles.push_back(kChannelColumn + std::to_string(channel));
+    for (const std::string& title : titles) {
+      for (std::size_t i = 0; i < header_.size(); ++i) {
+        if (column_key(header_[i]) != column_key(title)) continue;
+        if (!fixed_.emplace(title, i).second)
+          refuse_line(name_, line, "two columns are named " + in_quotes(title) + "; rename one");
+        search_.not_groups.push_back(header_[i]);
+      }
+    }
+    if (!of_labels_.empty() && !fixed_.contains(of_labels_))
+      refuse_line(name_, line,
+                  "no column is named " + in_quotes(of_labels_) + "; the columns are " +
+                      one_line(join(header_, ", "), 400) +
+                      "; rename one, or leave out a --labels of another kind");
+    search_.named = {{"class", ""}};
+    if (std::ranges::count(header_, "specimen", column_key) > 0)
+      search_.named["group"] = "specimen";
+    search_.required = ColumnRole::path;
+    search_.guess_group = false;
   }
 
   void take_header(const CsvRow& row) {
     header_.assign(row.fields.begin(), row.fields.end());
     filled_.resize(header_.size());
+    is_exact_ = is_exact_ || std::ranges::count(header_, column_key(kNotUsed), column_key) > 0;
+    if (is_exact_) find_fixed_columns(row.line);
     const TableColumns& columns = columns_.emplace(header_, search_);
     if (!columns.problem().empty()) refuse_line(name_, row.line, columns.problem());
     for (const ColumnRole role : {ColumnRole::y, ColumnRole::w, ColumnRole::h}) {
@@ -246,9 +321,12 @@ class TableReader {
   const std::span<const std::string> files_;
   std::map<std::string, std::string> file_of_form_;  // names that are not ASCII, by normal form
   const bool literal_;
+  bool is_exact_;
+  const std::string of_labels_;               // the title, in a table of images
+  std::map<std::string, std::size_t> fixed_;  // its columns without a role, by title
   const bool keeps_others_;
   std::vector<std::size_t> others_;  // the columns to keep
-  const ColumnSearch search_;
+  ColumnSearch search_;
   std::map<std::string, std::string> listed_;  // labels.classes, by the cells that mean them
   std::vector<std::string> header_;
   std::optional<TableColumns> columns_;
@@ -289,6 +367,7 @@ std::string conflict_of_rows(const LabelRow& a, const LabelRow& b) {
 
 bool is_repeated_row(const LabelRow& a, const LabelRow& b) {
   return place_of(a) == place_of(b) && a.class_name == b.class_name && a.group == b.group &&
+         a.labels == b.labels && a.region == b.region && a.channels == b.channels &&
          a.split == b.split && a.micrometres_per_pixel == b.micrometres_per_pixel;
 }
 
@@ -343,10 +422,13 @@ std::string set_unlabelled_aside(LabelTable& table, const std::string& advice) {
   const std::size_t all = table.rows.size();
   std::copy_if(table.rows.begin(), table.rows.end(), std::back_inserter(table.unlabelled),
                has_no_class);
-  const std::size_t count = std::erase_if(table.rows, has_no_class);
-  if (count == 0) return {};
-  const std::int64_t first = table.unlabelled.front().line;
+  std::erase_if(table.rows, has_no_class);
+  const auto unexplained = std::ranges::find(table.unlabelled, "", &LabelRow::not_used);
+  const std::int64_t first = unexplained == table.unlabelled.end() ? 0 : unexplained->line;
+  const auto count =
+      static_cast<std::uint64_t>(std::ranges::count(table.unlabelled, "", &LabelRow::not_used));
   table.unlabelled = sorted(std::move(table.unlabelled));
+  if (count == 0) return {};
   return format_count(count) + " of " + count_of(all, "row") +
          (count == 1
               ? " has no class (empty, NA or similar) and is left out: line "
@@ -387,22 +469,35 @@ std::string find_specimens(std::vector<LabelRow>& rows, const std::string& name,
 
 }  // namespace
 
+const char* title_of_labels(LabelsFrom from) {
+  return from == LabelsFrom::mask ? "mask" : from == LabelsFrom::geojson ? "annotations" : "class";
+}
+
 LabelTable parse_label_table(std::string_view bytes, const std::string& name, const LabelRule& rule,
                              const TableContext& context) {
   TableReader reader(name, rule, context);
-  const TableShape shape = read_shaped_table(bytes, name, reader.search(), rule.sheet,
-                                             std::bind_front(&TableReader::take, &reader));
+  const auto take = std::bind_front(&TableReader::take, &reader);
+  const auto rate = [](std::span<const std::string> cells) {
+    return TableColumns(cells, {.required = ColumnRole::path}).rating();
+  };
+  const TableShape shape =
+      reader.is_exact()
+          ? TableShape{read_table(bytes, name, {rate}, [&](const CsvRow& row) { take(row, ""); }),
+                       ""}
+          : read_shaped_table(bytes, name, reader.search(), rule.sheet, take);
   LabelTable table;
   table.notes = shape.notes;
   std::vector<std::string>& notes = table.notes;
   table.rows = std::move(reader.rows);
   table.other_columns = std::move(reader.other_titles);
+  table.keys = std::move(reader.keys);
+  table.kinds = std::move(reader.kinds);
   table.guessed_group = reader.guessed_group();
   std::vector<std::string> on_groups = {reader.group_note()};
   const bool gives_groups = reader.has_groups() && !context.has_group_rule;
-  if (context.decoder >= Decoder::v3) {
-    if (shape.specimens.empty())
-      notes.push_back(complete_paths(table.rows, name, rule.file, context.files, context.is_image));
+  if ((context.decoder >= Decoder::v3 || reader.is_exact()) && shape.specimens.empty())
+    notes.push_back(complete_paths(table.rows, name, rule.file, context.files, context.is_image));
+  if (context.decoder >= Decoder::v3 && !reader.is_exact()) {
     if (gives_groups) on_groups.push_back(repeat_groups_downwards(table.rows));
     if (!names_a_file(table.rows, context.files))
       on_groups.push_back(find_specimens(table.rows, name, shape.specimens, rule, context));
@@ -415,7 +510,9 @@ LabelTable parse_label_table(std::string_view bytes, const std::string& name, co
   notes.push_back(check_files(table.rows, name));
   set_bad_rows_aside(table);
   notes.push_back(note_on_bad_rows(table, name));
-  if (gives_groups) on_groups.push_back(note_on_empty_groups(table.rows));
+  const auto has_group = [](const LabelRow& row) { return !row.group.empty(); };
+  if (gives_groups && (!reader.is_exact() || std::ranges::any_of(table.rows, has_group)))
+    on_groups.push_back(note_on_empty_groups(table.rows));
   const auto add = [&notes](const std::vector<std::string>& more) {
     notes.insert(notes.end(), more.begin(), more.end());
   };

@@ -12,7 +12,10 @@
 // all be present and filled, or all be empty. mpp is micrometres per pixel. Pure functions.
 #pragma once
 
+#include <array>
 #include <functional>
+#include <map>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -25,6 +28,15 @@
 
 namespace frag {
 
+// The table of images (labels/image_table.h) is read by the same code, but its columns have fixed
+// titles, and no cell is guessed. A table with this column is one.
+inline constexpr const char* kNotUsed = "not_used_because";
+inline constexpr const char* kChannelColumn = "channel_";  // and its number, from 1
+// Keys of a recipe without which its rows would be misread. Each is a column with one value.
+inline constexpr std::array kKeysInTable{"values", "rest", "blank", "crop", "channel_files"};
+// "class", "mask" or "annotations".
+const char* title_of_labels(LabelsFrom from);
+
 // What the reading of a table depends on besides its rule.
 struct TableContext {
   // Before v3, cells are taken literally, paths must be exact, and only `group` is the group.
@@ -34,6 +46,7 @@ struct TableContext {
   std::function<bool(const std::string&)> is_image = [](const std::string&) { return true; };
   bool other_columns = false;             // keep the columns that have a title and no role
   std::vector<std::string> not_groups{};  // titles that are not guessed to be the group
+  bool needs_labels = true;               // else every row of a table of images has the class "any"
 };
 
 struct LabelTable {
@@ -45,11 +58,14 @@ struct LabelTable {
   std::vector<std::string> other_columns{};  // their titles, if the context asks for them
   std::string guessed_group{};               // the title of the group's column, if that was a guess
   std::vector<LabelRow> bad{};               // with a problem, by line; a path may be empty
+  std::map<std::string, std::string> keys{};  // those of kKeysInTable that it has
+  std::set<LabelsFrom> kinds{};               // of the labels in a table of images
 };
 
-// The table in `bytes`, under the columns, sheet and classes of `rule`. If the rows of a file give
-// one group, its rows without a group get that one too. Classes and groups are in normal form
-// (base/unicode.h). A path that means one of the context's files gets its spelling.
+// The table in `bytes`: the table of images if `rule` has one, or else under the columns, sheet and
+// classes of `rule`. If the rows of a file give one group, its rows without a group get that one
+// too. Classes and groups are in normal form (base/unicode.h). A path that means one of the
+// context's files gets its spelling.
 //
 // A row is bad if it has a class without a path, a path with several meanings, two classes, or an
 // invalid class, split or number. So are all rows of a file that has two classes for one page and

@@ -49,6 +49,23 @@ std::string without_text_mark(const std::string& cell) {
   return is_marked ? cell.substr(1) : cell;
 }
 
+std::string marked_as_text(const std::string& name) {
+  static const RE2 kWhole(R"(0|[1-9]\d{0,10})");
+  static const RE2 kConverted(
+      R"((?i)[-+.,/:%$() \d]+(e[-+]?\d+| ?[ap]m)?|true|false|'.*|[-/. \d]*)"
+      R"((jan|feb|mar(ch)?|apr(il)?|may|june?|july?|aug|sept?|oct|nov|dec)[-/. \d]*\d?)");
+  if (name.empty() || RE2::FullMatch(name, kWhole)) return name;
+  const bool changes =
+      RE2::FullMatch(name, kConverted) || is_missing_value(name) || name_in_cell(name) != name;
+  return changes ? "'" + name : name;
+}
+
+std::string exact_name(std::string_view cell) {
+  if (cell.starts_with('\'')) return normal_form(cell.substr(1));
+  const std::string name = name_in_cell(cell);
+  return is_missing_value(name) ? "" : name;
+}
+
 bool is_image_name(std::string_view cell) {
   return looks_like_image(std::string(cell)) || vendor_format_of(cell) != nullptr;
 }

@@ -25,6 +25,12 @@ bool is_missing_value(std::string_view cell);
 // "NA" for "'NA": an apostrophe before a missing value makes it a name. Other cells stay.
 std::string without_text_mark(const std::string& cell);
 
+// `name` with an apostrophe before it if a spreadsheet or name_in_cell() would change it, as they
+// do with 007, 1.10, 3-1, MARCH1 and NA.
+std::string marked_as_text(const std::string& name);
+// The inverse, for a cell that may have been edited. Empty for a missing value.
+std::string exact_name(std::string_view cell);
+
 // Whether the cell ends in the extension of an image.
 bool is_image_name(std::string_view cell);
 

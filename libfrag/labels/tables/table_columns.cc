@@ -53,6 +53,19 @@ std::string column_key(const std::string& title) {
   return key;
 }
 
+std::vector<std::size_t> columns_named(std::span<const std::string> header,
+                                       const std::string& titles) {
+  const bool is_one = std::ranges::count(header, column_key(titles), column_key) > 0;
+  std::vector<std::size_t> found;
+  for (const std::string& title : is_one ? std::vector{titles} : split_text(titles, '+')) {
+    const std::string key = column_key(title);
+    if (key.empty() || std::ranges::count(header, key, column_key) != 1) return {};
+    found.push_back(
+        static_cast<std::size_t>(std::ranges::find(header, key, column_key) - header.begin()));
+  }
+  return found;
+}
+
 TableColumns::TableColumns(std::span<const std::string> header, const ColumnSearch& search)
     : titles_(header.begin(), header.end()), not_groups_(search.not_groups) {
   for (const std::string& title : header) keys_.push_back(column_key(title));
@@ -104,12 +117,7 @@ void TableColumns::find(std::size_t role, const ColumnSearch& search) {
 
 // They may have other roles too: the animals of each class may be numbered from 1.
 void TableColumns::take_groups(const std::string& titles) {
-  std::vector<std::size_t> found;
-  for (const std::string& title : split_text(titles, '+')) {
-    const std::string key = column_key(title);
-    if (key.empty() || std::ranges::count(keys_, key) != 1) return;
-    found.push_back(static_cast<std::size_t>(std::ranges::find(keys_, key) - keys_.begin()));
-  }
+  const std::vector<std::size_t> found = columns_named(titles_, titles);
   if (found.size() < 2) return;
   further_groups_.assign(found.begin() + 1, found.end());
   at_.at(static_cast<std::size_t>(ColumnRole::group)) = found.front();

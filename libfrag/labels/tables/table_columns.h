@@ -70,6 +70,11 @@ class TableColumns {
 // "Case ID" and "case_id" are "caseid".
 std::string column_key(const std::string& title);
 
+// The column with these `titles`, or else those that they join as in "site+patient". None unless
+// each occurs once.
+std::vector<std::size_t> columns_named(std::span<const std::string> header,
+                                       const std::string& titles);
+
 // Whether a column with this title usually names patients, animals or specimens.
 bool is_title_of_groups(const std::string& title);
 

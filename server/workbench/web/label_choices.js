@@ -51,6 +51,7 @@ function path_choices(names, role, most) {
   return [
     ...FOLDERS.map((title, level) => ["Folders", title, in_folder(level, role)]),
     ...(depths.size > 1 ? [["Folders", "Innermost folder", `(?P<${role}>[^/]+)/[^/]*$`]] : []),
+    ...(role === "group" ? [["Folders", "Whole path of folders", "^(?P<group>.+)/[^/]*$"]] : []),
     ...PARTS.map((part) => ["Names", `Word ${part + 1}`, in_name(part, part, role)]),
     ...starts.map((to) => ["Names", `Words 1 to ${to + 1}`, in_name(0, to, role)]),
   ]
@@ -109,8 +110,15 @@ export function class_choices(names, { files, tables }) {
         ? { from: "folder" }
         : { from: "path", expression: choice.expression },
   }));
-  const by_column = tables.flatMap(({ name, columns }) =>
-    columns
+  const whole = tables
+    .filter(({ recipe }) => recipe)
+    .map(({ name, recipe }) => ({
+      heading: name,
+      text: "All that this table says",
+      value: { ...recipe.labels, recipe },
+    }));
+  const by_column = tables.flatMap(({ name, columns, recipe }) =>
+    (recipe ? [] : columns)
       .filter((title) => title)
       .map((title) => ({
         heading: name.replace(/^\*\/(.*)/, "$1 of all folders").replaceAll("|", " and "),
@@ -118,7 +126,8 @@ export function class_choices(names, { files, tables }) {
         value: { from: "csv", file: name, columns: { class: title } },
       })),
   );
-  return [...by_path, ...by_column, ...sidecar_patterns(names, files).map(sidecar_choice)];
+  const by_sidecar = sidecar_patterns(names, files).map(sidecar_choice);
+  return [...whole, ...by_path, ...by_column, ...by_sidecar];
 }
 
 // The value has the `expression` or the `column`. `columns` are those of the table of classes.

@@ -4,9 +4,9 @@
 import { $, make } from "./asking.js";
 import { class_choices, group_choices } from "./label_choices.js";
 import { read_masks, show_mask_names } from "./mask_names.js";
-import { change_settings, learn_from_all, on, project } from "./project.js";
+import { capitalised, change_settings, learn_from_all, on, project } from "./project.js";
 import { place } from "./views.js";
-import { count_of, option, some_of } from "./words.js";
+import { button, count_of, option, some_of } from "./words.js";
 
 const OWN_CHOICES = [
   { heading: "Your own labels", text: "Your labels on this page", value: { own: "images" } },
@@ -39,9 +39,34 @@ function offer(select, choices, current, key, otherwise, take) {
   };
 }
 
+// The survey has read only one of the masks, so their values are read again.
+async function take_answer(settings, recipe) {
+  const { mask } = recipe.labels;
+  const read = mask ? (await read_masks(mask, true)).labels : {};
+  Object.assign(settings.recipe, recipe, { labels: { ...recipe.labels, ...read } });
+  Object.assign(settings, { ignored: [], own: "" });
+  if (recipe.group) settings.knows_specimens = true;
+  if (place.task === "measure") settings.per = "pixel";
+}
+
+function show_question() {
+  const { text, answers } = project.listing.question;
+  const answer = ({ text: meaning, recipe }) =>
+    make(
+      "li",
+      {},
+      button({}, () => change_settings((all) => take_answer(all, recipe)), capitalised(meaning)),
+    );
+  $("question").hidden = !answers.length || Boolean(project.settings.own);
+  $("question-text").textContent = text;
+  $("answers").replaceChildren(...answers.map(answer), $("no-answer"));
+  for (const link of document.querySelectorAll("[download='images.csv']"))
+    link.href = `${project.files}images.csv`;
+}
+
 function offer_classes(names, labels) {
-  const key = ({ own, from, expression, file, mask, annotations, columns }) =>
-    JSON.stringify([own, from, expression, file, mask, annotations, columns?.class]);
+  const key = ({ own, from, expression, file, mask, annotations, table, columns }) =>
+    JSON.stringify([own, from, expression, file, mask, annotations, table, columns?.class]);
   const { replaced } = project.settings;
   let otherwise = labels.file ? `The table ${labels.file}` : ORIGINS[labels.from];
   if (labels.from === "folder" && project.listing.problem) otherwise = "Nowhere yet";
@@ -58,6 +83,7 @@ function offer_classes(names, labels) {
     key,
     otherwise,
     async (settings, chosen) => {
+      if (chosen.recipe) return take_answer(settings, chosen.recipe);
       const is_unread = chosen.mask && !chosen.values;
       const value = is_unread ? (await read_masks(chosen.mask, true)).labels : chosen;
       settings.ignored = [];
@@ -82,7 +108,7 @@ export function set_groups(settings, { expression, column }) {
   const { recipe } = settings;
   settings.knows_specimens = true;
   recipe.group = expression;
-  if (recipe.labels?.from === "csv")
+  if (recipe.labels?.file)
     recipe.labels.columns = { ...recipe.labels.columns, group: column };
 }
 
@@ -138,6 +164,7 @@ function show_controls() {
   );
   $("folder").value = folder;
   $("all-folders").hidden = folder === ".";
+  show_question();
   show_mask_names();
   offer_classes(names, labels);
   offer_groups(images.length ? images : names, recipe, columns);

@@ -61,7 +61,7 @@ function show_fields({ values, labels, doubt, read, masks }) {
 
 export async function show_mask_names() {
   const { labels } = project.settings.recipe;
-  $("masks").hidden = labels?.from !== "mask";
+  $("masks").hidden = !labels?.mask;
   if ($("masks").hidden) return;
   try {
     const names = new Map(pairs_of(labels));

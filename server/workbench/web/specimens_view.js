@@ -60,8 +60,10 @@ function answers_by_path(choices, names) {
         `${count_of(groups.size, "specimen")}, by ` +
         `${heading === "Folders" ? "folder" : "file name"}`,
       text:
-        `Those with the same ${title.toLowerCase()} of the ` +
-        `${heading === "Folders" ? "path" : "name"} belong together:`,
+        title === "Whole path of folders"
+          ? "Each innermost folder is one:"
+          : `Those with the same ${title.toLowerCase()} of the ` +
+            `${heading === "Folders" ? "path" : "name"} belong together:`,
       groups,
       value,
     }));
@@ -74,6 +76,7 @@ function show() {
     ? [...new Set(listing.images.map((row) => row.file))]
     : (own.images ?? []);
   const table = listing.tables.find(({ name }) => name === settings.recipe.labels?.file);
+  const has_rows = table || settings.recipe.labels?.table;
   const choices = group_choices(names, table?.columns);
   const value_of = (kind) => choices.find((one) => one.kind === kind).value;
   const stated = files_by(
@@ -87,7 +90,7 @@ function show() {
     value: { column: settings.recipe.labels?.columns?.group },
   };
   const answers = [
-    ...(table && stated.size && !settings.recipe.group ? [of_table] : []),
+    ...(has_rows && stated.size && !settings.recipe.group ? [of_table] : []),
     ...answers_by_path(choices, names),
     {
       title: "Each is a different specimen",

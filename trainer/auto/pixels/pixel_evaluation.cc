@@ -20,6 +20,8 @@ std::vector<KeyText> keys_of_labels(const LabelRule& trained, std::vector<KeyTex
   const auto by_default = [&](const char* name, const std::string& text) {
     if (!text.empty() && stated(name) == keys.end()) keys.emplace_back(name, text);
   };
+  if (stated("table") != keys.end()) return keys;
+  by_default("region", trained.region);
   if (stated("values") == keys.end()) by_default("labels", trained.annotations);
   // The values count the files of the classes, so these must come in the same order.
   if (stated("values") == keys.end() && patterns_in(trained.mask).size() > 1)

@@ -117,7 +117,7 @@ void describe_given(const Catalog& catalog, bool per_pixel) {
                  recipe.fit == Fit::whole ? "whole images" : std::to_string(recipe.tile) + " px",
                  "as in the dataset"});
   }
-  if (recipe.labels.from == LabelsFrom::csv) {
+  if (recipe.labels.has_rows()) {
     tell_note(
         "a dataset lacks the other columns of its table, such as a site or scanner; to check "
         "whether they predict the class, give the images with --labels");
@@ -135,6 +135,7 @@ Workload workload_of_dataset(const Catalog& catalog, const DataRequest& request)
 }
 
 std::string origin_of_labels(const LabelRule& rule) {
+  if (!rule.table.empty()) return "from " + rule.table;
   switch (rule.from) {
     case LabelsFrom::folder:
       return "from the names of the folders";

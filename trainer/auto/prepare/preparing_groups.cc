@@ -23,6 +23,7 @@ std::string count_of_groups(const SourceNames& groups) {
 
 std::string origin_of_groups(const Recipe& recipe, bool has_table) {
   if (has_table) return "from the table of --groups";
+  if (!recipe.labels.table.empty() && recipe.group.empty()) return "from " + recipe.labels.table;
   if (!recipe.group.empty()) return "from --group " + recipe.group;
   if (recipe.labels.from == LabelsFrom::csv) return "from " + recipe.labels.file;
   return "from the labels or the dataset";
@@ -129,8 +130,9 @@ std::vector<std::uint32_t> numbers_of(const SourceNames& groups) {
 void find_groups(const DataRequest& request, bool keeps_splits, PreparedData& data) {
   const Catalog& catalog = data.folder->catalog();
   const SourceTable& sources = catalog.sources();
-  GroupRequest asked{
-      .table = request.groups, .infers = !request.independent, .earlier = data.earlier};
+  GroupRequest asked{.table = request.groups,
+                     .infers = !request.independent && !data.states_specimens,
+                     .earlier = data.earlier};
   for (const Column& column : data.columns) asked.columns.emplace_back(column.name, column.values);
   const SourceGroups groups = survey_groups(*data.folder, asked);
   data.own_groups = groups.given;

@@ -20,7 +20,8 @@
 #include "libfrag/ingest/cut/tell_skipped.h"
 #include "libfrag/ingest/survey/folder_survey.h"
 #include "libfrag/ingest/survey/given_images.h"
-#include "libfrag/ingest/survey/label_path.h"
+#include "libfrag/ingest/table/given_labels.h"
+#include "libfrag/labels/image_table.h"
 #include "libfrag/labels/label_history.h"
 #include "libfrag/labels/scan_notes.h"
 #include "trainer/auto/prepare/choices.h"
@@ -91,7 +92,13 @@ DataRequest with_proposals(DataRequest request, const fs::path& images, Prepared
   scope.labels.stated = take_open_keys(request.recipe, others, request.masks);
   if (request.surveys_pixels) scope.pixels = {.blends_dyes = request.blends_dyes};
   const AskedRecipe asked(request.recipe, std::move(others));
-  const FolderSurvey survey = survey_folder(images, asked, scope);
+  FolderSurvey survey = survey_folder(images, asked, scope);
+  const bool has_table = std::ranges::count(request.keys, "table", &KeyText::first) > 0;
+  for (Proposal& reading : survey.readings) {  // only `auto` has a command, and these options
+    std::erase_if(reading.more, [&](const KeyText& key) {
+      return request.command.empty() && (key.first == "per" || key.first == "only-split");
+    });
+  }
   const bool has_regions = survey.has_other_labels || scope.labels.states("labels") ||
                            asked.provisional().labels.within_sources();
   if (request.masks == MaskSearch::always && !has_regions) {
@@ -106,7 +113,7 @@ DataRequest with_proposals(DataRequest request, const fs::path& images, Prepared
     completed.emplace_back(proposal.key, proposal.value);
   data.per_pixel = request.per_pixel ||
                    (request.masks == MaskSearch::without_classes &&
-                    (survey.has_other_labels || scope.labels.states("labels")) &&
+                    (survey.has_other_labels || scope.labels.states("labels") || has_table) &&
                     AskedRecipe(request.recipe, completed).provisional().labels.within_sources());
   for (const Proposal& proposal : survey.proposals) {
     if (proposal.key == "dyes" && data.per_pixel && request.keeps_dyes_of_pixels) {
@@ -153,9 +160,12 @@ Survey survey_for_model(const fs::path& images, const Recipe& recipe) {
     return survey_images(images, recipe, "measure", true);
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input || recipe.labels.from != LabelsFrom::folder) throw;
-    throw Error(error.code(),
-                error.what() + std::string("; if a table or the file names give the classes, say "
-                                           "so with --labels"));
+    Notice question(
+        "unclear_labels",
+        error.what() + std::string("; if a table or the file names give the classes, say "
+                                   "so with --labels"));
+    question.answers = {answer_by_table()};
+    throw Error(error.code(), question);
   }
 }
 
@@ -250,6 +260,13 @@ Workload workload_of_headers(const Survey& survey, const DataRequest& request,
   return work;
 }
 
+// As FolderSurvey::learned_splits.
+std::string splits_besides_test(const SourceScan& scan) {
+  std::set<std::string> splits;
+  for (const LabelledFile& file : scan.files) splits.insert(file.split.value_or("train"));
+  return splits.erase("test") > 0 ? join({splits.begin(), splits.end()}, ",") : "";
+}
+
 bool states_splits(const Survey& survey) {
   return std::ranges::any_of(survey.headers, [](const Headers& headers) {
     return !headers.sources.empty() && headers.sources.front().split.has_value();
@@ -291,7 +308,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   const fs::path& images = given.folder();
   tell_notes(given.notes());
   DataRequest request = asked;
-  tell_notes(settle_label_path(request.keys, given));
+  tell_notes(settle_labels(request.keys, request.recipe, given));
   if (given.is_unpacked() && !request.recipe.empty())
     given.enter_top_folder(labels_text(AskedRecipe(request.recipe, {}).provisional().labels));
   request = with_proposals(std::move(request), images, data);
@@ -300,6 +317,8 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   Survey survey = survey_for_model(images, provisional);
   require_apart(images, fs::absolute(model), survey.scan);
   if (!request.allows_one_class) require_two_classes_in(survey, provisional.labels);
+  data.states_specimens = states_all_specimens(survey.scan, provisional.labels);
+  if (!provisional.labels.table.empty()) data.learned_splits = splits_besides_test(survey.scan);
   const SlideCount slides = count_slides(survey);
   if (data.per_pixel && slides.are_usual() && is_resolution_open(request)) {
     if (const auto size = resolution_for_slides(survey, provisional.labels, request.decoder)) {
@@ -359,7 +378,9 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   const bool warns = !request.has_history && std::erase(result.notes, unlisted) > 0;
   tell_notes(result.notes, result.notices);
   if (warns) tell_warning(unlisted + "; the classifier does not learn from those");
-  return states_splits(survey);
+  const bool has_splits = states_splits(survey);
+  if (request.keeps_rows) data.rows = {std::move(survey), images, provisional};
+  return has_splits;
 }
 
 }  // namespace frag::trainer

@@ -15,6 +15,7 @@
 #include "frag/cut.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/split/united_groups.h"
+#include "libfrag/ingest/cut/survey.h"
 #include "libfrag/ingest/survey/earlier_groups.h"
 #include "libfrag/ingest/survey/folder_survey.h"
 #include "libfrag/labels/labels.h"
@@ -59,12 +60,23 @@ struct DataRequest {
   std::string usual_split = "train";  // of images that state none
   Decoder decoder = kNewestDecoder;   // that of a model or job which the images are for
 
+  bool keeps_rows = false;  // for PreparedData::rows
+
   bool may_search_groups(const Recipe& settled) const {
     return groups.empty() && settled.group.empty();
   }
 };
 
+// The table of images before its specimens are known, and what has filled it.
+struct PreparedRows {
+  Survey survey;
+  std::filesystem::path images;
+  Recipe recipe;
+};
+
 struct PreparedData {
+  std::optional<PreparedRows> rows;  // on request, if images were cut
+  bool states_specimens = false;     // a table of images has one in every row
   std::unique_ptr<const DatasetFolder> folder;
   std::vector<std::uint32_t> groups;     // per source, from 0, with all that was found united
   std::vector<std::string> group_names;  // by number

@@ -66,8 +66,7 @@ std::optional<double> resolution_for_slides(const Survey& survey, const LabelRul
     own = std::max(own, size);
     if (labels.from != LabelsFrom::geojson) continue;
     try {
-      const Annotations outlines =
-          outlines_of_image(survey.scan.files[i], !is_per_source(labels.annotations), decoder);
+      const Annotations outlines = outlines_of_image(survey.scan.files[i], decoder);
       for (const Region& region : outlines.regions) {
         if (!region.class_name.ends_with('*'))
           classes[region.class_name].add(region, size / kAnnotationUnit,

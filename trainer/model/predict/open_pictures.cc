@@ -9,6 +9,7 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/json.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
@@ -22,6 +23,7 @@
 #include "libfrag/ingest/cut/channel_files.h"
 #include "libfrag/ingest/cut/prepared_file.h"
 #include "libfrag/ingest/survey/label_source.h"
+#include "libfrag/ingest/table/given_labels.h"
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/image_files.h"
 #include "libfrag/labels/scan_notes.h"
@@ -33,11 +35,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
-struct NamedPath {
-  std::string name;
-  fs::path path;
-  std::vector<fs::path> channel_files{};  // if `path` is one channel of a field
-  std::string problem{};                  // why its field cannot be joined
+// A row of the table of images, which needs no label.
+struct NamedPath : LabelledFile {
+  NamedPath(std::string its_name, fs::path its_path, std::string its_problem = {})
+      : problem(std::move(its_problem)) {
+    name = std::move(its_name);
+    path = std::move(its_path);
+  }
+
+  std::string problem;  // why it cannot be read
 };
 
 // For images that are not cut yet.
@@ -109,7 +115,12 @@ class FilePictures : public PictureSource {
   Ignored ignored() const override { return ignored_; }
   PictureOrigin origin(std::size_t i) const override {
     const NamedPath& named = files_[i];
-    PictureOrigin origin{named.name, named.channel_files};
+    PictureOrigin origin{.name = named.name, .files = named.channel_files, .region = named.region};
+    if (named.page || named.box || named.micrometres_per_pixel > 0) {
+      const Box box = named.box.value_or(Box{});
+      origin.content = json_text({named.page.value_or(-1), box.x, box.y, box.width, box.height,
+                                  named.micrometres_per_pixel});
+    }
     if (!origin.files.empty()) return origin;
     origin.files = other_files_of(named.path);
     origin.files.insert(origin.files.begin(), named.path);
@@ -119,9 +130,9 @@ class FilePictures : public PictureSource {
   void read(std::size_t i, const Visit& visit, const LeftOut& left_out) const override {
     const NamedPath& named = files_[i];
     if (!is_utf8(named.name)) return left_out(printable(named.name), kNotUtf8);
+    if (!named.problem.empty()) return left_out(named.name, named.problem);
     if (!fs::exists(named.path)) return left_out(named.name, "it was removed or renamed");
     if (!may_read(named.path)) return left_out(named.name, "no permission to read it");
-    if (!named.problem.empty()) return left_out(named.name, named.problem);
     const auto attempt = [&](const std::string& prefix, const auto& work) {
       try {
         work();
@@ -130,17 +141,13 @@ class FilePictures : public PictureSource {
         left_out(named.name, error.notice().after(prefix));
       }
     };
-    LabelledFile entry;
-    entry.name = named.name;
-    entry.path = named.path;
-    entry.channel_files = named.channel_files;
     PreparedFile prepared;
     std::optional<ImageFile> file;
     std::vector<std::uint32_t> pages;
     std::vector<StackSlice> slices(1);
     std::string mark;  // a dataset knows only the file that was joined or converted
     attempt("", [&] {
-      prepared = prepare_file(entry, rules_.recipe, rules_.decoder);
+      prepared = prepare_file(named, rules_.recipe, rules_.decoder);
       if (prepared.folder) {
         const FileReader made(prepared.path);
         mark = " " + withdrawal_mark(sha256_of(made, 0, made.size()));
@@ -148,12 +155,12 @@ class FilePictures : public PictureSource {
       file = ImageFile::from_path(prepared.path, rules_.decoder);
       if (named.channel_files.empty()) require_all_channels(*file);
       if (file->pages() > 1) slices = slices_of_stack(prepared.path, file->pages());
-      pages = pages_of(*file);
+      pages = pages_of(*file, named.page ? named.page : rules_.recipe.page);
     });
     for (const std::uint32_t page : pages) {
       std::optional<Picture> picture;
       attempt(file->pages() > 1 ? "page " + std::to_string(page) + ": " : "",
-              [&] { picture = picture_of_page(*file, entry, page, rules_); });
+              [&] { picture = picture_of_page(*file, named, page, rules_); });
       if (!picture) continue;
       picture->marks += mark;
       picture->slice = slices[page];
@@ -173,10 +180,10 @@ class FilePictures : public PictureSource {
                                      spelled("--channel-files"));
   }
 
-  std::vector<std::uint32_t> pages_of(const ImageFile& file) const {
+  static std::vector<std::uint32_t> pages_of(const ImageFile& file,
+                                             std::optional<std::int64_t> one) {
     std::vector<std::uint32_t> pages(file.pages());
     std::iota(pages.begin(), pages.end(), 0U);
-    const std::optional<std::int64_t>& one = rules_.recipe.page;
     if (!one) return pages;
     if (*one < file.pages()) return {static_cast<std::uint32_t>(*one)};
     throw Error(Errc::bad_input, "it has no page " + std::to_string(*one) +
@@ -196,7 +203,7 @@ bool is_map(const std::string& name) {
 }
 
 NamedPath named_field(const fs::path& folder, const ChannelField& field, std::string name) {
-  NamedPath named{std::move(name), folder / field.files.front(), {}, field.problem};
+  NamedPath named{std::move(name), folder / field.files.front(), field.problem};
   for (const std::string& file : field.files) named.channel_files.push_back(folder / file);
   return named;
 }
@@ -217,6 +224,44 @@ NamedPath with_other_channels(const fs::path& path, const std::vector<std::strin
   return {path.string(), path};
 }
 
+std::unique_ptr<PictureSource> open_table(const fs::path& folder, const PictureRules& rules) {
+  const fs::path table = fs::exists(rules.table) || !fs::exists(folder / rules.table)
+                             ? rules.table
+                             : folder / rules.table;
+  require_table(table, folder);
+  LabelRule rule;
+  rule.from = LabelsFrom::csv;
+  rule.table = fs::absolute(table);
+  const SourceScan scan = scan_sources(folder, rule, {.needs_labels = false});
+  const std::vector<std::string>& marks = rules.recipe.channel_files;
+  std::vector<NamedPath> files;
+  for (const LabelledFile& row : scan.files) {
+    NamedPath& named = files.emplace_back(with_other_channels(
+        row.path, row.channel_files.empty() ? marks : std::vector<std::string>()));
+    const std::vector<fs::path> beside = named.channel_files;
+    static_cast<LabelledFile&>(named) = row;
+    if (row.channel_files.empty()) {
+      named.channel_files = beside;
+    } else if (row.channel_files.size() != marks.size()) {
+      named.problem = "its row has " + count_of(row.channel_files.size(), "channel") +
+                      ", but the model takes " +
+                      count_of(std::max<std::size_t>(1, marks.size()), "file");
+    }
+  }
+  PictureSource::Ignored ignored;
+  for (const LeftOut& one : scan.left_out) {
+    if (one.reason == LeftOutFor::unlisted) {
+      ignored.emplace_back(one.name, "the table has no row for it");
+    } else {
+      files.emplace_back(one.name, folder / one.name, one.text);
+    }
+  }
+  for (const PassedOver& one : scan.passed) {
+    if (one.has_row) ignored.emplace_back(one.name, "the table says: " + one.text);
+  }
+  return std::make_unique<FilePictures>(std::move(files), std::move(ignored), rules);
+}
+
 std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const PictureRules& rules) {
   const auto shown = [&](const std::string& name) {
     return rules.whole_paths ? (folder / name).string() : name;
@@ -226,6 +271,11 @@ std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const Picture
   PictureSource::Ignored ignored;
   for (const std::string& name : walk.files) {
     if (is_kept_result(name)) continue;
+    if (is_of_result(name, walk.files)) {
+      const std::string own = printable(shown(name.substr(0, name.rfind('/') + 1)));
+      if (ignored.empty() || ignored.back().first != own) ignored.emplace_back(own, kOfResult);
+      continue;
+    }
     const FileKind kind = is_map(name) || is_sheet_of_model(name, walk.files)
                               ? FileKind{FileKind::other,
                                          "it is named like a map of predict; to classify "
@@ -236,7 +286,7 @@ std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const Picture
   }
   // One file per dye may be as flat as a mask.
   if (rules.recipe.channel_files.empty()) {
-    const std::vector<std::string> masks = masks_among(images, find_masks(folder, images));
+    const std::vector<std::string> masks = evident_masks(folder, images);
     std::erase_if(images,
                   [&](const std::string& name) { return std::ranges::binary_search(masks, name); });
     for (const std::string& name : masks)
@@ -275,6 +325,12 @@ std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const Picture
 std::unique_ptr<PictureSource> open_pictures(const std::string& place, const PictureRules& rules) {
   if (!fs::exists(place))
     throw Error(Errc::not_found, place + ": this image, folder or dataset does not exist");
+  if (!rules.table.empty()) {
+    if (!fs::is_directory(place) || is_dataset_folder(place) || rules.whole_paths)
+      throw Error(Errc::usage,
+                  spelled("--table") + " describes one folder of images; give only that");
+    return open_table(place, rules);
+  }
   if (is_dataset_folder(place))
     return open_dataset_pictures(std::make_shared<DatasetFolder>(place), place, rules);
   if (!rules.split.empty())

@@ -79,7 +79,8 @@ struct PictureRules {
   std::vector<std::uint32_t> sources = {};  // for datasets: these instead of a split's
   // Larger images are read by region if their format allows it, and only as far as they are needed.
   std::int64_t whole_bytes = SourcePixels::kWholeBytes;
-  double default_pixel_size = 0;  // of the images that state none
+  double default_pixel_size = 0;     // of the images that state none
+  std::filesystem::path table = {};  // of images, for a folder; empty: all its images count
 };
 
 // What is known of a file or source before it is read.
@@ -89,6 +90,7 @@ struct PictureOrigin {
       files{};                     // that form it; without any, the next says what it is
   std::string content{}, marks{};  // the second as marks_of()
   std::uint64_t bytes = 0;         // of a source
+  std::filesystem::path region{};  // as a table of images gives it
 };
 
 class PictureSource {

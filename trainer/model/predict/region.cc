@@ -9,14 +9,15 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/recipe/label_pattern.h"
 #include "libfrag/export/fragment_table.h"
+#include "libfrag/image/formats/formats.h"
+#include "libfrag/labels/labels.h"
 #include "libfrag/labels/masks/label_map.h"
+#include "libfrag/labels/masks/valid_region.h"
 #include "libfrag/labels/outlines/annotations.h"
 #include "libfrag/labels/outlines/shown_outlines.h"
 
 namespace frag::trainer {
 namespace {
-
-constexpr const char* kInsideRegion = "inside";
 
 Box box_of_region(const std::string& text) {
   std::vector<std::int64_t> numbers;
@@ -38,33 +39,6 @@ Annotations outline_of_box(const Box& box) {
   outline.regions.push_back(
       {kInsideRegion, {{{left, top}, {right, top}, {right, bottom}, {left, bottom}}}});
   return outline;
-}
-
-// All count, with or without a class, and QuPath's Ignore* cuts out. If they lie on one slice of a
-// stack, they serve every slice.
-Annotations outlines_of_region(const std::filesystem::path& file, const Picture& picture) {
-  if (!std::filesystem::is_regular_file(file))
-    throw Error(Errc::bad_input, "the file of its region, " + file.string() + ", does not exist");
-  Annotations outlines = read_annotations(file);
-  if (outlines.odd > 0)
-    throw Error(Errc::bad_input, file.string() + ": " + outlines.first_odd + "; draw it again");
-  std::vector<Region>& all = outlines.regions;
-  std::ranges::move(outlines.unknown, std::back_inserter(all));
-  outlines.unclassified = 0;
-  if (std::ranges::adjacent_find(all, std::not_equal_to(), &Region::plane) != all.end())
-    std::erase_if(
-        all, [&](const Region& one) { return !picture.slice || !picture.slice->has(one.plane); });
-  for (Region& one : all) {
-    one.plane = {};
-    if (without_case(one.class_name.substr(0, one.class_name.find(':'))) != "ignore*")
-      one.class_name = kInsideRegion;
-  }
-  if (std::ranges::count(all, kInsideRegion, &Region::class_name) == 0)
-    throw Error(Errc::bad_input,
-                file.string() +
-                    " has no annotation with an area for it; draw one around the region (Ignore* "
-                    "only cuts out, and detections and TMA cores do not count)");
-  return outlines;
 }
 
 Placement placement_on_page(const Picture& picture, const Footprint& place) {
@@ -93,31 +67,35 @@ RegionRule::RegionRule(std::string text) : text_(std::move(text)) {
 
 // At the start, {dir} is the folder in which the image lies. Elsewhere it is that in its name.
 std::filesystem::path RegionRule::file_for(const PictureOrigin& origin) const {
-  if (text_.empty() || box_) return {};
+  if (text_.empty()) return origin.region;
+  if (box_) return {};
   if (std::filesystem::is_regular_file(text_)) return text_;
-  if (text_.starts_with("{dir}") && !origin.files.empty()) {
-    const std::filesystem::path& image = origin.files.front();
-    return image.parent_path() / sidecar_name(text_, image.filename().string());
-  }
-  return sidecar_name(text_, origin.name);
+  const bool is_beside = text_.starts_with("{dir}") && !origin.files.empty();
+  const std::filesystem::path folder = is_beside ? origin.files.front().parent_path() : "";
+  const std::string name = is_beside ? origin.files.front().filename().string() : origin.name;
+  const std::string found = existing_sidecar(folder, text_, name);
+  return folder / (found.empty() ? sidecar_name(text_, name) : found);
 }
 
 void RegionRule::apply(const PictureOrigin& origin, Picture& picture) const {
-  if (text_.empty()) return;
+  const std::filesystem::path file = file_for(origin);
+  if (text_.empty() && file.empty()) return;
   if (!picture.footprint)
     throw Error(Errc::bad_input, "a stripped dataset does not record where its pixels were; for " +
                                      spelled("--region") + ", give the image files");
   const Placement placement = placement_on_page(picture, *picture.footprint);
+  if (looks_like_image(file) && std::filesystem::is_regular_file(file)) {
+    picture.region = std::make_shared<const LabelImage>(region_in_mask(file, {}, placement));
+    return;
+  }
   OutlinedPage page;
   page.info.width = placement.original_width;
   page.info.height = placement.original_height;
   page.info.origin_x = std::llround(picture.footprint->origin_x);
   page.info.origin_y = std::llround(picture.footprint->origin_y);
   page.rest = "outside";  // so that a region beside the image gets the message below
-  Annotations outlines =
-      box_ ? outline_of_box(*box_) : outlines_of_region(file_for(origin), picture);
-  outlines.unknown.clear();
-  ShownOutlines shown = show_outlines(std::move(outlines), page, {});
+  const ShownOutlines shown = show_outlines(
+      box_ ? outline_of_box(*box_) : outlines_of_region(file, picture.slice), page, {});
   const CellGrid grid(placement, page.info.width, page.info.height, CellGrid::kMaxCell);
   LabelImage mask = draw_mask(grid, shown.annotations, std::array{std::string(kInsideRegion)});
   if (mask.areas().front() == 0) {

@@ -177,6 +177,9 @@ void finish_result(const MeasuredResult& result) {
                {"images", Json::array()}});
   for (const Colour& one : result.colours)
     json["colours"].push_back({one.red, one.green, one.blue});
+  json["ignored"] = Json::array();
+  for (const auto& [name, reason] : result.ignored)
+    json["ignored"].push_back({{"name", name}, {"reason", reason}});
   json.erase("withdrawn");
   if (result.withdrawn > 0) json["withdrawn"] = result.withdrawn;
   std::set<std::string> keys;

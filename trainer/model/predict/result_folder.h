@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "frag/cut.h"
 #include "libfrag/base/json.h"
 #include "libfrag/fetch/shown_images.h"
 #include "libfrag/image/draw.h"
@@ -42,7 +43,8 @@ struct MeasuredResult {
   std::vector<std::string> warnings{};  // on single images
   std::int64_t shrink = 1;              // how much coarser than a map's pixels the model looks
   std::vector<MeasuredImage> images{};
-  std::size_t withdrawn = 0;  // images that it lacks for that reason
+  std::size_t withdrawn = 0;            // images that it lacks for that reason
+  std::vector<SkippedImage> ignored{};  // files that were not taken for images; only written
 
   // Only if the unit is the pixel. The picture is RGB, and may be smaller than the map.
   LabelImage map_of(const MeasuredImage& image) const;

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/ingest/table/given_labels.h"
+
+#include <algorithm>
+
+#include "frag/error.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
+#include "libfrag/dataset/recipe/asked_recipe.h"
+#include "libfrag/labels/image_table.h"
+
+#include <filesystem>
+
+namespace frag {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+std::vector<std::string> settle_paths(std::vector<KeyText>& keys, GivenImages& images) {
+  std::vector<std::string> notes;
+  for (auto& [key, text] : keys) {
+    const std::string fixed =
+        key == "labels" || key == "table" || key == "region" ? fixed_part_of_labels(text) : "";
+    if (!fixed.empty()) images.enter_top_folder(text);
+    std::error_code absent;
+    if (fixed.empty() || !fs::exists(fixed, absent) || !fs::is_directory(images.folder(), absent))
+      continue;
+    const fs::path below = images.folder() / fixed;
+    if (!fs::exists(below, absent)) {
+      // The file itself may be a link to one with another ending.
+      const fs::path folder = fs::canonical(fs::absolute(fixed).parent_path());
+      const fs::path start = images.is_unpacked() ? folder : fs::relative(folder, images.folder());
+      text = (start / (fs::path(fixed).filename().string() + text.substr(fixed.size())))
+                 .lexically_normal();
+    } else if (!fs::equivalent(below, fixed, absent)) {
+      notes.push_back("--" + key + " means " + fixed +
+                      " among the images, not in the current folder; for " + "that one, give " +
+                      fs::absolute(text).lexically_normal().string());
+    }
+  }
+  return notes;
+}
+
+}  // namespace
+
+std::vector<std::string> settle_labels(std::vector<KeyText>& keys, const fs::path& recipe,
+                                       GivenImages& images) {
+  std::vector<std::string> notes = settle_paths(keys, images);
+  const auto find = [&keys](const std::string& name) {
+    return std::ranges::find(keys, name, &KeyText::first);
+  };
+  if (const auto labels = find("labels");
+      labels != keys.end() && is_table_name(labels->second) && find("table") == keys.end() &&
+      find("columns") == keys.end() && is_table_of_images(images.folder() / labels->second))
+    labels->first = "table";
+  if (find("table") == keys.end()) return notes;
+  const fs::path table = find("table")->second, below = images.folder() / table;
+  if (!fs::exists(below)) require_table(table, images.folder());
+  const bool has_rule = AskedRecipe(recipe, {}).states("labels");
+  for (KeyText& key : keys_of_table(below)) {
+    if (find(key.first) == keys.end() && (key.first != "labels" || !has_rule))
+      keys.push_back(std::move(key));
+  }
+  return notes;
+}
+
+void require_table(const fs::path& table, const fs::path& images) {
+  if (fs::exists(table)) return;
+  if (lower_extension(table.string()) != ".csv" || !fs::exists(fs::absolute(table).parent_path()))
+    throw Error(Errc::not_found, table.string() + ": this table does not exist");
+  const ImageCells cells = blank_table(images);
+  write_file_atomic(table, csv_of_table(cells));
+  throw Error(
+      Errc::not_found,
+      Notice("blank_table",
+             table.string() + " did not exist, so it has been written with a row for each of " +
+                 count_of(cells.size() - 1, "image"),
+             {"fill in the class, the mask or the annotations of each, with paths from the "
+              "folder of images, and any specimens; then run this command again"}));
+}
+
+Notice::Answer answer_by_table() {
+  std::string name = kImageTable;
+  for (int number = 2; fs::exists(name); ++number)
+    name = "images-" + std::to_string(number) + ".csv";
+  return {"none of these; write a table in which I say what each file is", {{"table", name}}};
+}
+
+}  // namespace frag

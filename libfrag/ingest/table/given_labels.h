@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The files that --labels and --table name. Their paths count from the folder of images, but a
+// shell completes them from the current folder. Both are accepted. Any thread.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "frag/notice.h"
+#include "libfrag/dataset/recipe/recipe.h"
+#include "libfrag/ingest/survey/given_images.h"
+
+namespace frag {
+
+// Rewrites such a key if only the current folder has that file, or the folder with which that
+// pattern begins. Returns a note if both have one and they differ; the images' one is used then.
+// It may enter the top folder of an archive. For a table of images, it adds the keys_of_table()
+// that `keys` lack. Errors as those two functions.
+std::vector<std::string> settle_labels(std::vector<KeyText>& keys,
+                                       const std::filesystem::path& recipe, GivenImages& images);
+
+// If `table` does not exist, it writes a blank one for `images` there, and throws Errc::not_found.
+void require_table(const std::filesystem::path& table, const std::filesystem::path& images);
+
+// The last answer to every question about files. It names a table that does not exist yet.
+Notice::Answer answer_by_table();
+
+}  // namespace frag

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The table of images says what every file is (docs/reference/labels.md). In memory it is a
+// SourceScan, whichever rule has filled it. As a file, a person can check it, correct it and give
+// it back; tables/label_table.h reads that. Thread-safe.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "libfrag/dataset/recipe/recipe.h"
+#include "libfrag/labels/labels.h"
+
+namespace frag {
+
+inline constexpr const char* kImageTable = "images.csv";
+
+// The titles, and then a row for each source and for each image that is not used. `scan` is that of
+// `images` under `recipe`. Cells are as people should see them.
+using ImageCells = std::vector<std::vector<std::string>>;
+ImageCells cells_of_table(const SourceScan& scan, const std::filesystem::path& images,
+                          const Recipe& recipe);
+
+// With a row for each image in the folder, and empty columns for every kind of label. Errors as
+// walk_folder().
+ImageCells blank_table(const std::filesystem::path& images);
+
+// As CSV that a spreadsheet opens without changing a name.
+std::string csv_of_table(const ImageCells& cells);
+
+// The keys of a recipe that the table in `file` implies: the kind of its labels, and kKeysInTable.
+// Errors as parse_label_table(); Errc::bad_input unless it has labels of exactly one kind.
+std::vector<KeyText> keys_of_table(const std::filesystem::path& file);
+
+// Then none are sought, even if each image is a specimen of its own.
+bool states_all_specimens(const SourceScan& scan, const LabelRule& rule);
+
+// Whether the file has the column kNotUsed. False if it cannot be read.
+bool is_table_of_images(const std::filesystem::path& file);
+
+}  // namespace frag

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/prepare/planned_table.h"
+
+#include <map>
+#include <set>
+
+#include "frag/error.h"
+#include "libfrag/base/text.h"
+#include "libfrag/ingest/table/shown_table.h"
+#include "libfrag/ingest/update/old_sources.h"
+#include "libfrag/labels/scan_notes.h"
+#include "trainer/auto/prepare/choices.h"
+
+namespace frag::trainer {
+
+void tell_table(const PreparedData& data, const std::filesystem::path& folder) {
+  const SourceTable& sources = data.folder->catalog().sources();
+  std::map<std::string_view, std::uint32_t> group_of;
+  std::vector<std::set<std::string>> files(data.group_names.size());
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    group_of[sources.name(i)] = data.groups[i];
+    files[data.groups[i]].insert(file_of_source(std::string(sources.name(i))));
+  }
+  tell_choice({"specimen", count_of(files.size(), data.unknown_specimens ? "group" : "specimen"),
+               some_of({data.group_names.begin(), data.group_names.end()}) +
+                   (data.unknown_specimens ? "; the true specimens are not known" : "")});
+  if (!data.rows && folder.empty()) return;
+  if (!data.rows)
+    throw Error(Errc::usage, "a dataset is already cut; for a table, give the folder of images");
+
+  std::map<std::string_view, std::string_view> reasons;
+  for (const SkippedImage& image : data.skipped) reasons.emplace(image.name, image.reason);
+  const auto specimen_of = [&](const ExaminedSource& source) -> std::optional<std::string> {
+    const auto found = group_of.find(source.row.name);
+    if (found == group_of.end()) {
+      const auto reason = reasons.find(file_of_source(source.row.name));
+      throw Error(Errc::bad_input, reason == reasons.end() ? "it is blank or withdrawn"
+                                                           : std::string(reason->second));
+    }
+    // A name in every row would claim that the specimens are known.
+    if (data.unknown_specimens && files[found->second].size() == 1 && !source.group)
+      return std::nullopt;
+    return data.group_names[found->second];
+  };
+  const auto& [survey, images, recipe] = *data.rows;
+  const ImageCells cells = cells_of_table(completed_rows(survey, specimen_of), images, recipe);
+  for (const auto& [name, rest] : some_rows(cells)) tell_choice({"row", name, rest});
+  if (!folder.empty())
+    tell_choice({"table", folder / kImageTable, write_table(folder, cells, recipe)});
+}
+
+}  // namespace frag::trainer
