@@ -97,6 +97,7 @@ nav:
       - Images and datasets:
           - reference/formats.md
           - reference/survey.md
+          - reference/table.md
           - reference/recipes.md
           - reference/labels.md
           - reference/geometry.md

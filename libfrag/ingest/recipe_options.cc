@@ -83,7 +83,8 @@ constexpr std::pair<std::string_view, const char*> kRulesOfKeys[] = {
     {"split",
      "A share of 0 omits a split. Every split gets at least one group of every class, and a note "
      "names each class with too few groups; two groups give no `val`. The fragments of each class, "
-     "and in total, then come as near to the shares as whole groups allow."},
+     "and in total, then come as near to the shares as whole groups allow. With masks or "
+     "annotations, the pixels of each class count instead, and train gets every class first."},
 };
 
 std::vector<cli::FileKey> keys_of_recipe_file() {

@@ -327,7 +327,7 @@ class Scanner {
     const auto channel = std::ranges::find_if_not(row.channels, exists);
     if (channel != row.channels.end())
       return lacks(LeftOutFor::bad_field, "a channel has no file: " + in_quotes(*channel));
-    if (row.labels.empty()) return add(row.path, row);
+    if (row.labels.empty() || !options_.needs_labels) return add(row.path, row);
     const std::vector<std::string> files = split_text(row.labels, '|');
     const auto first = std::ranges::find_if(files, exists);
     const auto absent = std::ranges::find_if(

@@ -57,11 +57,13 @@ class AutoOptions(typing.TypedDict, total=False):
     precision: object
     range: object
     recipe: object
+    region: object
     resize: object
     rest: object
     skip_bad: object
     split: object
     stride: object
+    table: object
     target_accuracy: object
     threads: object
     tile: object
@@ -70,6 +72,7 @@ class AutoOptions(typing.TypedDict, total=False):
     verbose: object
     warm_start: object
     workers_only: object
+    write_table: object
 
 
 class CutOptions(typing.TypedDict, total=False):
@@ -100,11 +103,13 @@ class CutOptions(typing.TypedDict, total=False):
     page: object
     pixel_size: object
     range: object
+    region: object
     resize: object
     rest: object
     seed: object
     split: object
     stride: object
+    table: object
     tile: object
     values: object
 
@@ -137,14 +142,18 @@ class EvaluateOptions(typing.TypedDict, total=False):
     cert: object
     columns: object
     count: object
+    exclude: object
+    expression: object
     group: object
     key: object
     limit_rate: object
     mirror_tokens: object
     predictions: object
+    region: object
     rest: object
     seed: object
     split: object
+    table: object
     target_accuracy: object
     values: object
     views: object
@@ -185,6 +194,7 @@ class PredictOptions(typing.TypedDict, total=False):
     seed: object
     shares: object
     split: object
+    table: object
     views: object
     workers_only: object
 
@@ -197,6 +207,8 @@ class ReportOptions(typing.TypedDict, total=False):
     cert: object
     columns: object
     count: object
+    exclude: object
+    expression: object
     figures: object
     group: object
     key: object
@@ -204,9 +216,11 @@ class ReportOptions(typing.TypedDict, total=False):
     limit_rate: object
     mirror_tokens: object
     pixel_size: object
+    region: object
     rest: object
     seed: object
     split: object
+    table: object
     target_accuracy: object
     title: object
     values: object

@@ -11,7 +11,12 @@
 
 FRAG_FUZZ(bytes) {
   static const std::vector<std::string> kFiles = {"7/1.png", "P1/a.png", "P1/b.png", "a.png"};
-  const auto rows = frag::parse_label_table(bytes, "labels.csv", {}, {.files = kFiles}).rows;
+  frag::LabelRule rule;
+  if (bytes.find("mask") != std::string_view::npos) {  // as a table of images
+    rule.from = frag::LabelsFrom::mask;
+    rule.table = "labels.csv";
+  }
+  const auto rows = frag::parse_label_table(bytes, "labels.csv", rule, {.files = kFiles}).rows;
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const std::string path = "/" + rows[i].path + "/";
     if (path.find("/../") != std::string::npos || path.find("//") != std::string::npos)

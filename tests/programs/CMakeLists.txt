@@ -10,6 +10,8 @@ frag_script_test("frag cut extends and replaces datasets" SANITIZED SCRIPT frag/
 frag_script_test("frag update follows the folder and the labels" SANITIZED
   SCRIPT frag/update_test.py)
 frag_script_test("the survey reads published layouts" SANITIZED SCRIPT frag/layouts_test.py)
+frag_script_test("the table of images can be corrected and given back" SANITIZED
+  SCRIPT frag/table_test.py)
 frag_script_test("labels in several files are joined, and displays change no data" SANITIZED
   SCRIPT frag/readings_test.py)
 frag_script_test("specimens stay whole and withdrawn images stay out, on every path" SANITIZED
@@ -112,6 +114,8 @@ if(FRAG_TRAINER)
   if(FRAG_PYTHON_PACKAGE)
     frag_script_test("a study agrees with SciPy and scikit-image" PRELOADED
       SCRIPT fragtrain/study_test.py)
+    frag_script_test("every command finds the specimens of a design" PRELOADED
+      SCRIPT fragtrain/designs_test.py)
     frag_document_test(python.md docs/scientists/python.md PRELOADED)
     frag_document_test(encoders.md docs/scientists/encoders.md PRELOADED)
     frag_document_test(jobs.md docs/operators/jobs.md PRELOADED)

@@ -219,10 +219,11 @@ void check_specimens(const Study& study) {
                   "an interval needs three specimens, but the condition " + join(scarce, ", "),
                   {"more images of the same specimens do not help"}});
   if (!joined.empty())
-    tell_warning({"namesakes",
-                  "these specimens have images in several results, which are pooled: " +
-                      one_line(join(joined, ", "), 200),
-                  {"if they only share their names, say which is which with {}", {{"table"}}}});
+    (study.options.table.empty() ? tell_warning : tell_note)(
+        {"namesakes",
+         "these specimens have images in several results, which are pooled: " +
+             one_line(join(joined, ", "), 200),
+         {"if they only share their names, say which is which with {}", {{"table"}}}});
   for (const auto& [name, count] : conditions_of) {
     if (study.options.paired && count < study.conditions.size())
       throw Error(Errc::bad_input, "the specimen " + in_quotes(name) +

@@ -145,7 +145,7 @@ class TableReader {
     label.group = exact_name(text(row, ColumnRole::group));
     label.not_used = exact_name(cell(kNotUsed));
     label.region = path("region");
-    label.labels = path(of_labels_ == "class" ? "" : of_labels_);
+    if (of_labels_ != "class") label.labels = path(of_labels_.empty() ? "mask" : of_labels_);
     while (fixed_.contains(kChannelColumn + std::to_string(label.channels.size() + 1)))
       label.channels.push_back(path(kChannelColumn + std::to_string(label.channels.size() + 1)));
     if (label.not_used.empty()) {

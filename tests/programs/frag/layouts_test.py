@@ -271,7 +271,9 @@ def check_printed_commands():
         with new_folder():
             make()
             found = []
-            for command in re.findall(r"^ +(frag cut .*)$", cut(status=3), re.M):
+            *commands, by_table = re.findall(r"^ +(frag cut .*)$", cut(status=3), re.M)
+            assert by_table.endswith("--table images.csv"), by_table
+            for command in commands:
                 shutil.rmtree("../d.frag", ignore_errors=True)
                 subprocess.run(["bash", "-c", command], env=path, check=True, capture_output=True)
                 found.append(" ".join(sorted(fragments())))
@@ -413,13 +415,14 @@ def check_thumbnails_of_a_plate():
         assert json.loads(cut("--json", "--channel-files", "_w1[^.]*,_w2[^.]*"))["sources"] == 2
 
 
-check_regions()
-check_classes()
-check_printed_commands()
-check_odd_classes()
-check_classes_in_masks()
-check_palettes()
-check_unread_annotations()
-check_bad_rows()
-check_archives()
-check_thumbnails_of_a_plate()
+if __name__ == "__main__":
+    check_regions()
+    check_classes()
+    check_printed_commands()
+    check_odd_classes()
+    check_classes_in_masks()
+    check_palettes()
+    check_unread_annotations()
+    check_bad_rows()
+    check_archives()
+    check_thumbnails_of_a_plate()

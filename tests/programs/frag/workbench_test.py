@@ -415,11 +415,38 @@ def check_survey(chromium):
     assert record["verdict"]["items"] == len(trained) - 3
 
 
+def check_question_and_table(chromium):
+    """The page asks as the commands do, and takes a corrected table back."""
+    files = synth("asked", 4, 23)
+    for i, file in enumerate(files):
+        file.rename(f"asked/{file.parent.name}_m{i // 2}_{i}.png")
+    with workbench("asked") as bench:
+        page = Page(chromium, bench)
+        page.begin("classify")
+        page.wait_for("#question-text", "Which part is the class")
+        page.screenshots("question")
+        assert "part 2 is the specimen" in page.each("#answers button")[-1]
+        page.click("#answers li:nth-last-child(2) button")
+        page.wait_for("#images-title", "12 images in 3 classes")
+        table = page.download("#images .soft [download='images.csv']").read_text()
+        assert table.count(",m0,") == 2, table
+        Path("asked/images.csv").write_text(table.replace(",m0,,,", ",m0,,,spoiled"))
+        page.close()
+
+        page = Page(chromium, bench)
+        page.begin("classify")
+        page.choose("#class-from", "All that this table says")
+        page.wait_for("#images-title", "10 images in 3 classes")
+        page.close()
+        assert len({row["group"] for row in bench.ask("/v1/images")["images"]}) == 5
+
+
 def labels(chromium):
     samples.encoder()
     check_names_and_tables(chromium)
     check_marks(chromium)
     check_survey(chromium)
+    check_question_and_table(chromium)
     check_second_folder(chromium)
 
 

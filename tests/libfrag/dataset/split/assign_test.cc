@@ -207,3 +207,23 @@ TEST_CASE("a class that dominates few groups but occurs in many does not stop th
   }
   CHECK(used.size() == 3);
 }
+
+TEST_CASE("split: with splitter 3, train has every class") {
+  SplitMix64 random(5);
+  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    std::vector<SplitItem> items;
+    const std::uint64_t groups = 3 + random.below(30);
+    for (std::uint64_t i = 0; i < groups; ++i)
+      items.push_back({"g" + std::to_string(i), 0, 1 + random.below(10'000)});
+    for (std::uint32_t rare = 1; rare < 6; ++rare) {
+      for (std::uint64_t i = random.below(2); i < 2; ++i)
+        items.push_back({"g" + std::to_string(random.below(groups)), rare, 1 + random.below(9)});
+    }
+    const auto splits = choose_splits(items, parse_split("20/40/40"), seed, Splitter::v3);
+    std::set<std::uint32_t> learned;
+    for (std::size_t i = 0; i < items.size(); ++i) {
+      if (splits[i] == 0) learned.insert(items[i].class_number);
+    }
+    REQUIRE(learned.size() == 6);
+  }
+}

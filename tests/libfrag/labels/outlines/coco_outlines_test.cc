@@ -59,7 +59,8 @@ TEST_CASE("an image of COCO is found by its name, and by its folder if that repe
     entry.name = name;
     entry.labels = dir / "c.json";
     entry.has_namesake = has_namesake;
-    return outlines_of_image(entry, true, kNewestDecoder).image;
+    entry.shares_labels = true;
+    return outlines_of_image(entry, kNewestDecoder).image;
   };
   CHECK(image_for("b/1.png", true) == "scans/b/1.png");
   CHECK(image_for("images/2.png", false) == "up/2.png");
@@ -98,6 +99,7 @@ TEST_CASE("COCO is read as Label Studio and data frames write it", "[coco]") {
     LabelledFile entry;
     entry.name = name;
     entry.labels = dir / "c.json";
-    CHECK(outlines_of_image(entry, true, kNewestDecoder).regions.at(0).class_name == kind);
+    entry.shares_labels = true;
+    CHECK(outlines_of_image(entry, kNewestDecoder).regions.at(0).class_name == kind);
   }
 }

@@ -3,7 +3,10 @@
 
 #include <catch2/catch.hpp>
 
+#include "libfrag/base/random.h"
 #include "libfrag/base/text.h"
+#include "libfrag/labels/image_table.h"
+#include "libfrag/labels/tables/table_cells.h"
 #include "tests/support/support.h"
 
 using namespace frag;
@@ -396,4 +399,32 @@ TEST_CASE("a few bad rows are listed together, and the others are used") {
   CHECK(summary_of(table) == "a x |e x |f y |g y ");
   CHECK(has_note(table, "4 of 8 rows cannot be used (lines 3, 4, 5, 6)"));
   CHECK(has_note(table, "it repeats 1 row"));
+}
+
+TEST_CASE("label table: a table of images gives back every name as it was written") {
+  SplitMix64 random(1);
+  const std::vector<std::string> bits{"0", "1",  ".", ",",  "-", "'",
+                                      "=", "\"", " ", "NA", "e", "Mar"};
+  for (int turn = 0; turn < 3000; ++turn) {
+    std::string name;
+    for (std::uint64_t i = random.below(4); i < 4; ++i) name += bits[random.below(bits.size())];
+    if (!class_name_problem(name).empty()) continue;
+    const std::string cell = marked_as_text(name);
+    const std::vector<LabelRow> rows =
+        rows_of(csv_of_table({{"path", "class", "specimen", kNotUsed}, {"a.png", cell, cell, ""}}));
+    INFO(name);
+    REQUIRE(rows.size() == 1);
+    CHECK(rows[0].class_name == name);
+    CHECK(rows[0].group == name);
+  }
+}
+
+TEST_CASE("label table: in a table of images, no column or cell is guessed") {
+  const LabelTable table = parse_label_table(
+      "path,class,patient,specimen,not_used_because\na,x,p,s,\nb,x,p,,\nc,x,p,t,blurred\n",
+      "l.csv");
+  REQUIRE(table.rows.size() == 2);
+  CHECK(table.rows[0].group == "s");
+  CHECK(table.rows[1].group.empty());
+  CHECK(table.unlabelled.at(0).not_used == "blurred");
 }
