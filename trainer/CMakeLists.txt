@@ -78,7 +78,8 @@ frag_library(trainer/federated
   DEFINITIONS ${FRAG_VERSION_MACRO}
   O3 statistics/moments statistics/summed_change)
 
-frag_library(trainer/study USES trainer/report DEFINITIONS ${FRAG_VERSION_MACRO})
+frag_library(trainer/study USES trainer/report LIBRARIES PkgConfig::RE2
+  DEFINITIONS ${FRAG_VERSION_MACRO})
 
 # LibTorch takes most of a second to load, so commands that compute are a program of their own,
 # which fragtrain starts.

@@ -3,12 +3,15 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
+#include <set>
 
 #include "frag/error.h"
 #include "libfrag/base/csv_cell.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/dataset/recipe/asked_recipe.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/scan_notes.h"
@@ -100,7 +103,7 @@ ImageCells cells_of_table(const SourceScan& scan, const std::filesystem::path& i
   }
   for (std::size_t i = 0; const std::string& value : keys_beside_rows(recipe))
     add(kKeysInTable.at(i++), false, [&value](File) { return marked_as_text(value); });
-  add(kNotUsed, true, [](File) { return ""; });
+  add(kNotUsed, true, [](File file) { return file.not_used; });
 
   const auto add_unused = [&cells](const std::string& name, const std::string& reason) {
     std::vector<std::string>& row = cells.emplace_back(cells.front().size());
@@ -132,7 +135,7 @@ std::string csv_of_table(const ImageCells& cells) {
   return is_ascii(text) ? text : "\xef\xbb\xbf" + text;  // else Excel takes it for Windows-1252
 }
 
-std::vector<KeyText> keys_of_table(const std::filesystem::path& file) {
+void add_keys_of_table(const std::filesystem::path& file, std::vector<KeyText>& keys) {
   LabelRule rule;
   rule.table = file;
   LabelTable table =
@@ -142,7 +145,7 @@ std::vector<KeyText> keys_of_table(const std::filesystem::path& file) {
         Errc::bad_input,
         file.string() + (table.kinds.empty()
                              ? " has no labels yet; fill in one of the columns class, mask "
-                               "and annotations"
+                               "and annotations, or give a table with other titles to --labels"
                              : " has labels in more than one of the columns class, mask and "
                                "annotations; rename those that are not to be learned"));
   }
@@ -153,7 +156,36 @@ std::vector<KeyText> keys_of_table(const std::filesystem::path& file) {
     for (std::size_t i = 1; i <= channels; ++i)
       marks += (i > 1 ? "," : "") + (kChannelColumn + std::to_string(i));
   }
-  return {table.keys.begin(), table.keys.end()};
+  for (const auto& [key, text] : table.keys) {
+    if (std::ranges::count(keys, key, &KeyText::first) == 0) keys.emplace_back(key, text);
+  }
+}
+
+std::string note_on_other_keys(const SourceScan& scan, const Recipe& recipe) {
+  std::set<std::string> others;
+  for (const auto& [key, text] : scan.keys) {
+    try {
+      if (keys_beside_rows(with_keys(recipe, std::array{KeyText(key, text)})) ==
+          keys_beside_rows(recipe))
+        continue;
+    } catch (const Error&) {  // NOLINT(bugprone-empty-catch): it does not even fit that recipe
+    }
+    others.insert(key);
+  }
+  if (others.empty()) return {};
+  return recipe.labels.table + ": its column " + some_of(others) +
+         " is not used, since an option, the recipe or the dataset says otherwise; to use it, "
+         "cut or train anew with only --table";
+}
+
+std::vector<LabelRow> rows_of_table(const std::filesystem::path& images, const std::string& table) {
+  LabelRule rule;
+  rule.table = table;
+  LabelTable all = parse_label_table(read_file(images / table, kMaxTableBytes), table, rule,
+                                     {.files = walk_folder(images).files, .needs_labels = false});
+  for (auto* more : {&all.unlabelled, &all.bad})
+    std::ranges::move(*more, std::back_inserter(all.rows));
+  return std::move(all.rows);
 }
 
 bool states_all_specimens(const SourceScan& scan, const LabelRule& rule) {

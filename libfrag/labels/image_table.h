@@ -11,6 +11,7 @@
 
 #include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/labels/labels.h"
+#include "libfrag/labels/tables/label_row.h"
 
 namespace frag {
 
@@ -29,9 +30,16 @@ ImageCells blank_table(const std::filesystem::path& images);
 // As CSV that a spreadsheet opens without changing a name.
 std::string csv_of_table(const ImageCells& cells);
 
-// The keys of a recipe that the table in `file` implies: the kind of its labels, and kKeysInTable.
-// Errors as parse_label_table(); Errc::bad_input unless it has labels of exactly one kind.
-std::vector<KeyText> keys_of_table(const std::filesystem::path& file);
+// Adds the keys of a recipe that the table in `file` implies, and that `keys` lack: the kind of its
+// labels, and kKeysInTable. Errors as parse_label_table(); Errc::bad_input unless it has labels of
+// exactly one kind.
+void add_keys_of_table(const std::filesystem::path& file, std::vector<KeyText>& keys);
+
+// Names those of the table's keys that `recipe` does not follow; else empty.
+std::string note_on_other_keys(const SourceScan& scan, const Recipe& recipe);
+
+// All rows of a table of images, whether they are used or not. Errors as parse_label_table().
+std::vector<LabelRow> rows_of_table(const std::filesystem::path& images, const std::string& table);
 
 // Then none are sought, even if each image is a specimen of its own.
 bool states_all_specimens(const SourceScan& scan, const LabelRule& rule);

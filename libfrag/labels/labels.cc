@@ -19,6 +19,7 @@
 #include "libfrag/image/formats/several_files.h"
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/image_files.h"
+#include "libfrag/labels/image_table.h"
 #include "libfrag/labels/scan_notes.h"
 #include "libfrag/labels/tables/folder_tables.h"
 #include "libfrag/labels/tables/label_table.h"
@@ -231,6 +232,7 @@ class Scanner {
     if (!table.about_groups.empty()) scan_.about_groups = table_ + ": " + table.about_groups;
     scan_.other_columns = table.other_columns;
     scan_.guessed_group = table.guessed_group;
+    scan_.keys = table.keys;
     return table;
   }
 
@@ -553,18 +555,21 @@ std::vector<fs::path> class_masks_of(const fs::path& images, const std::string& 
 }
 
 bool is_of_result(const std::string& name, const std::vector<std::string>& files) {
-  static const RE2 kKeptPicture(R"(^(.*/)[^/]+/[0-9a-f]{32}\.\w+$)");
+  static const RE2 kKeptPicture(R"(^(.*/)?measured/[0-9a-f]{32}\.\w+$)");
   const auto has = [&](const std::string& file) { return std::ranges::binary_search(files, file); };
   const std::string folder = name.substr(0, name.rfind('/') + 1);
   std::string result;
-  return (has(folder + "study.json") && has(folder + "specimens.csv")) ||
+  return (!folder.empty() && has(folder + "study.json") && has(folder + "specimens.csv")) ||
          (RE2::FullMatch(name, kKeptPicture, &result) && has(result + "result.json"));
 }
 
 bool is_sheet_of_model(const std::string& name, const std::vector<std::string>& files) {
   const std::size_t folder = name.rfind('/') + 1;
+  const auto has = [&](const std::string& file) {
+    return std::ranges::binary_search(files, name.substr(0, folder) + file);
+  };
   return std::string_view(name).substr(folder) == kModelSheet &&
-         std::ranges::binary_search(files, name.substr(0, folder) + "dataset.frag/" + kDatasetFile);
+         (has(std::string("dataset.frag/") + kDatasetFile) || has(kImageTable));
 }
 
 SourceScan scan_sources(const fs::path& images, const LabelRule& rule, const ScanOptions& options) {

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -40,6 +41,7 @@ struct LabelledFile {
   std::vector<std::filesystem::path> class_masks{};
   bool shares_labels = false;      // that file lists the outlines of several images
   std::filesystem::path region{};  // in which its labels are valid; empty: everywhere
+  std::string not_used{};  // only in a table that is to be written: why it has given no source
 };
 
 // Why an image that exists, or that a table lists, is not a source.
@@ -81,7 +83,7 @@ struct PassedOver {
   std::string text;  // the reason
   // It may be meant as an image: neither hidden nor usual next to images.
   bool unexpected = false;
-  bool has_row = false;  // the table of images gives the reason
+  bool has_row = false;  // it has a row in the table of images, with that reason
 };
 
 struct SourceScan {
@@ -94,6 +96,7 @@ struct SourceScan {
   std::vector<std::string> other_columns{};  // titles; see ScanOptions
   Notices notices{};                         // of the notes, and of the texts of `left_out`
   std::string guessed_group{};               // the title of the group's column, if that was a guess
+  std::map<std::string, std::string> keys{};  // of a recipe, as a table of images states them
 };
 
 struct ScanOptions {
@@ -126,7 +129,8 @@ std::vector<std::filesystem::path> class_masks_of(const std::filesystem::path& i
                                                   const std::string& pattern,
                                                   const std::string& name);
 
-// `fragtrain auto` writes this figure before its weights, and its folder may lie among the images.
+// `fragtrain auto` writes this figure before its weights or beside its table, and that folder may
+// lie among the images.
 inline constexpr const char* kModelSheet = "survey.png";
 bool is_sheet_of_model(const std::string& name, const std::vector<std::string>& files);
 

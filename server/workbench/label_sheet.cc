@@ -109,7 +109,9 @@ TrainingInput input_for_training(Project& project, const Settings& settings, Cor
     scan.left_out.clear();
     scan.passed.clear();
     write_file_atomic(sheet, csv_of_table(cells_of_table(scan, images, {})));
-    keys["labels"] = {{"from", "csv"}, {"file", fs::relative(sheet, images).string()}};
+    keys["labels"] = {
+        {"from", "csv"},
+        {recipe.labels.table.empty() ? "file" : "table", fs::relative(sheet, images).string()}};
   }
   if (is_corrected || classes.size() < all) keys["labels"]["classes"] = classes;
   return {keys, images == project.work() / kJoinedImages};

@@ -57,8 +57,8 @@ Json answers_json(const std::vector<Proposal>& readings) {
 }
 
 Json recipe_of_table(const std::filesystem::path& images, const std::string& table) {
-  std::vector<KeyText> keys = keys_of_table(images / table);
-  keys.emplace_back("table", table);
+  std::vector<KeyText> keys{{"table", table}};
+  add_keys_of_table(images / table, keys);
   std::vector<KeyText> others = keys;
   const std::vector<KeyText> open = take_open_keys({}, others, MaskSearch::without_classes);
   const FolderSurvey found = survey_folder(images, {{}, others}, {.labels = {.stated = open}});

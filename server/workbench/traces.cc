@@ -18,6 +18,7 @@
 #include "libfrag/image/formats/read.h"
 #include "libfrag/image/formats/several_files.h"
 #include "libfrag/labels/image_files.h"
+#include "libfrag/labels/image_table.h"
 #include "server/workbench/offered_folders.h"
 #include "server/workbench/surveyed.h"
 #include "server/workbench/uploads.h"
@@ -75,7 +76,8 @@ class FileLayout {
     const std::string start = below_root(settings_.folder, "");
     const auto add = [&](const std::string& sidecar) {
       const std::string other = fs::path(start + sidecar).lexically_normal();
-      if (!other.starts_with("..") && is_file_or_link(root_ / other)) found.insert(other);
+      if (!other.starts_with("..") && !other.starts_with('/') && is_file_or_link(root_ / other))
+        found.insert(other);
     };
     for (const std::string& pattern : {rule.mask, rule.annotations, rule.region}) {
       for (const std::string& name : names) {
@@ -84,12 +86,13 @@ class FileLayout {
         add(existing_sidecar(images(), pattern, name.substr(start.size())));
       }
     }
-    if (rule.table.empty()) return found;
-    for (const LabelledFile& entry : settings_.scan(images()).files) {
-      if (!names.contains(start + entry.name)) continue;
-      add(entry.region.lexically_relative(images()));
-      for (const fs::path& file : entry.class_masks) add(file.lexically_relative(images()));
-      if (!entry.shares_labels) add(entry.labels.lexically_relative(images()));
+    std::set<std::string> own, needed;  // a file may serve several rows
+    for (const LabelRow& row : rows()) {
+      const std::vector<std::string> files = split_text(row.labels + "|" + row.region, '|');
+      (names.contains(start + row.path) ? own : needed).insert(files.begin(), files.end());
+    }
+    for (const std::string& file : own) {
+      if (!needed.contains(file)) add(file);
     }
     return found;
   }
@@ -99,6 +102,16 @@ class FileLayout {
     FileNames found;
     if (settings_.recipe().channel_files.empty()) return found;
     const auto is_named = [&](const std::string& name) { return names.contains(name); };
+    for (const LabelRow& row : rows()) {
+      FileNames channels;
+      for (const std::string& file : row.channels)
+        channels.insert(below_root(settings_.folder, file));
+      std::erase_if(channels, [](const std::string& name) {
+        return name.starts_with('/') || name.find("..") != std::string::npos;
+      });
+      if (std::ranges::any_of(channels, is_named)) found.merge(channels);
+    }
+    if (!rows().empty() && !rows().front().channels.empty()) return found;
     for (const LabelledFile& entry : settings_.scan(images()).files) {
       FileNames channels;
       for (const fs::path& file : entry.channel_files)
@@ -111,7 +124,11 @@ class FileLayout {
   // By a table. Errors as Settings::scan().
   FileNames files_of(const std::string& specimen) const {
     FileNames found;
-    if (!settings_.recipe().labels.has_rows()) return found;
+    for (const LabelRow& row : rows()) {
+      const std::string name = below_root(settings_.folder, row.path);
+      if (row.group == specimen && is_file_or_link(root_ / name)) found.insert(name);
+    }
+    if (settings_.recipe().labels.file.empty()) return found;
     for (const LabelledFile& entry : settings_.scan(images()).files) {
       if (entry.group == specimen) found.insert(below_root(settings_.folder, entry.name));
     }
@@ -119,6 +136,12 @@ class FileLayout {
   }
 
  private:
+  // Of a table of images. An image that is not used must be withdrawn like any other.
+  std::vector<LabelRow> rows() const {
+    const std::string table = settings_.recipe().labels.table;
+    return table.empty() ? std::vector<LabelRow>() : rows_of_table(images(), table);
+  }
+
   fs::path images() const { return below(root_, settings_.folder); }
 
   const fs::path root_;

@@ -157,6 +157,15 @@ void PredictReader::heed_withdrawals() const {
   throw Withdrawn("images were withdrawn while this command ran; start it again");
 }
 
+bool PredictReader::has_regions() const {
+  for (const auto& source : sources_) {
+    for (std::size_t i = 0; has_region_ && i < source->size(); ++i) {
+      if (region_.limits(source->origin(i))) return true;
+    }
+  }
+  return false;
+}
+
 std::size_t PredictReader::files() const {
   std::size_t all = 0;
   for (const auto& source : sources_) all += source->size();

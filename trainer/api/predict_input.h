@@ -37,6 +37,7 @@ class PredictReader {
   PredictReader(const ModelCard& card, const PredictInput& input, const PredictOptions& options);
 
   std::size_t files() const;
+  bool has_regions() const;
   std::vector<SkippedImage> ignored() const;
 
   struct Calls {

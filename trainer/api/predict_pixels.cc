@@ -234,8 +234,7 @@ class PixelPrediction final : public PredictRun {
       tell_remark(
           {"its labels covered only a part of the images, but these area fractions are of "
            "the whole " +
-               std::string(options().region.empty() ? "image" : "region") +
-               ": every pixel counts as one of " +
+               std::string(has_regions() ? "region" : "image") + ": every pixel counts as one of " +
                one_line(join(classifier_.card.classes, ", "), 200) +
                ", even if it shows something else",
            lacks_class});

@@ -131,6 +131,7 @@ Predictions PredictRun::run() {
     kept_.emplace(Json{input_.weights, name_of(how.precision), how.options}, options_,
                   input_.places);
   }
+  has_regions_ = reader.has_regions();
   measured_.ignored = reader.ignored();
   for (const auto& [name, reason] : measured_.ignored)
     remarks_.add(name, {"ignored: " + reason, reason != kOfResult});
@@ -293,7 +294,7 @@ void PredictRun::finish_for_study() {
                        {"angles", options_.angles},
                        {"precision", name_of(computing().precision)},
                        {"tile", options_.tile.value_or(-1)},
-                       {"region", !options_.region.empty()}};
+                       {"region", has_regions_}};
   for (const auto& [key, value] : options_.reading) measured_.options[key] = value;
   measured_.methods = input_.methods;
   measured_.shrink = shrink();

@@ -58,6 +58,7 @@ class PredictRun {
   const ModelCard& card() const { return card_; }
   const PredictInput& input() const { return input_; }
   const PredictOptions& options() const { return options_; }
+  bool has_regions() const { return has_regions_; }
 
   // Null unless maps or outlines are to be written.
   PictureFiles* files() { return files_ ? &*files_ : nullptr; }
@@ -113,6 +114,7 @@ class PredictRun {
   std::string lines_;
   std::optional<FileWriter> partial_table_;
   std::optional<PictureFiles> files_;
+  bool has_regions_ = false;
   MeasuredResult measured_{options_.result_folder};
   std::map<std::string, std::string> marks_of_groups_;
   Predictions result_;

@@ -420,11 +420,13 @@ class AutoRun {
     if (!request_.split.empty()) {
       tell_choice({"split", request_.split, "as --only-split says"});
     } else if (!data_.learned_splits.empty()) {
+      const std::string& table = catalog_.recipe().labels.table;
       tell_choice({"split", data_.learned_splits,
-                   "the test folder is kept for: fragtrain eval " +
-                       shell_word(request_.model.string()) + " " +
+                   std::string(table.empty() ? "the test folder" : "the split test") +
+                       " is kept for: fragtrain eval " + shell_word(request_.model.string()) + " " +
                        shell_word(data_.per_pixel ? request_.data.places.front()
                                                   : (request_.model / kModelDataset).string()) +
+                       (data_.per_pixel && !table.empty() ? " --table " + shell_word(table) : "") +
                        " --split test"});
     } else if (catalog_.splits().size() > 1) {
       tell_choice({"split", join(catalog_.splits(), ", "),

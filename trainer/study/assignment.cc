@@ -14,6 +14,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/ingest/cut/group_rule.h"
 #include "libfrag/ingest/table/given_labels.h"
+#include "libfrag/ingest/update/old_sources.h"
 #include "libfrag/labels/image_table.h"
 #include "libfrag/labels/scan_notes.h"
 #include "libfrag/labels/tables/label_table.h"
@@ -24,13 +25,14 @@ namespace frag::trainer::studies {
 namespace {
 
 constexpr const char* kEveryImage = "all";
+constexpr const char* kOfAnswer = "(?P<folders>";  // begins the expressions that end a question
 
 // An expression for `count` folders, above which the image has `below` more.
 std::string expression_of_folders(std::size_t count, std::size_t below) {
   const auto times = [](std::size_t n) {
     return n == 0 ? "" : "(?:/[^/]+){" + std::to_string(n) + "}";
   };
-  return "([^/]+" + times(count - 1) + ")" + times(below) + "/[^/]*$";
+  return kOfAnswer + ("[^/]+" + times(count - 1) + ")" + times(below) + "/[^/]*$");
 }
 
 class Assignment {
@@ -186,11 +188,7 @@ class Assignment {
 
   // Below the name of its result, and without its page.
   std::string file_of(const StudyImage& image) const {
-    const std::size_t mark = image.name.find_last_of("#./");
-    const bool has_page = mark != std::string::npos && is_image_name(image.name.substr(0, mark)) &&
-                          image.name[mark] == '#';
-    return normal_form(options_.names[image.result] + "/" +
-                       (has_page ? image.name.substr(0, mark) : image.name));
+    return normal_form(options_.names[image.result] + "/" + file_of_source(image.name));
   }
 
   // As with the table of images, one that does not exist is written for the user to fill in.
@@ -238,7 +236,7 @@ class Assignment {
   // An expression stands, but it may have missed a part of the names. What recurs before the
   // specimens, as a genotype or a plate does, is no running number.
   void warn_of_stated_namesakes(const std::vector<StudyImage>& images) const {
-    if (!of_specimen_.is_given() || options_.specimen.ends_with("/[^/]*$")) return;  // an answer
+    if (!of_specimen_.is_given() || options_.specimen.starts_with(kOfAnswer)) return;
     std::map<std::pair<std::string, std::string>, std::map<std::string, std::string>> starts;
     std::map<std::string, std::set<std::string>> specimens;  // by the start of the name
     for (const StudyImage& image : images) {

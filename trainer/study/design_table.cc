@@ -10,6 +10,8 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
+#include "libfrag/ingest/update/old_sources.h"
+#include "libfrag/labels/label_history.h"
 #include "libfrag/labels/tables/label_table.h"
 #include "libfrag/labels/tables/table_cells.h"
 #include "libfrag/labels/tables/table_columns.h"
@@ -118,6 +120,12 @@ void DesignTable::take(const CsvRow& row) {
   made.line = row.line;
   for (const std::string& cell : row.fields) made.others.push_back(cell_of_design(cell));
   for (const std::size_t i : columns_named(header_, kNotUsed)) made.not_used = made.others[i];
+  for (const char* titles : {"page", "x+y+w+h"}) {  // as in the names of sources
+    std::vector<std::string> cells;
+    for (const std::size_t i : columns_named(header_, titles)) cells.push_back(made.others[i]);
+    if (!columns_named(header_, kNotUsed).empty() && !cells.empty() && !cells.front().empty())
+      made.labels += "#" + join(cells, ",");
+  }
 }
 
 // Empty if a cell is.
@@ -133,10 +141,11 @@ void DesignTable::match(const std::vector<std::string>& files) {
         rows_, name_, "", files, [](const std::string&) { return true; }, Namesakes::all);
   for (const LabelRow& row : rows_) {
     if (!row.problem.empty()) refuse_line(name_, row.line, row.problem);
-    const std::string key = has_images() ? row.path : joined(row, kSpecimen);
+    const std::string key = has_images() ? row.path + row.labels : joined(row, kSpecimen);
     const LabelRow& first = *by_key_.try_emplace(key, &row).first->second;
     if (joined(first, kSpecimen) != joined(row, kSpecimen) ||
-        joined(first, kCondition) != joined(row, kCondition))
+        joined(first, kCondition) != joined(row, kCondition) ||
+        first.not_used.empty() != row.not_used.empty())
       refuse_line(
           name_, row.line,
           "this row contradicts line " + std::to_string(first.line) + "; correct one of them");
@@ -146,7 +155,10 @@ void DesignTable::match(const std::vector<std::string>& files) {
 
 void DesignTable::assign(StudyImage& image, const std::string& file) {
   const std::string key = has_images() ? file : name_in_cell(image.specimen);
-  auto found = by_key_.find(key);
+  const std::string part = image.name.substr(file_of_source(image.name).size());
+  auto found = by_key_.end();
+  for (const std::string& end : {part, "#0" + part, without_page(part), std::string()})
+    found = found != by_key_.end() ? found : by_key_.find(key + end);
   if (const auto number = parse_integer(key); found == by_key_.end() && number && !has_images()) {
     // A spreadsheet has removed the leading zeros.
     found = by_key_.find(std::to_string(*number));

@@ -47,7 +47,7 @@ class DesignTable {
   std::map<Role, std::string> named_;  // by the user
   std::vector<std::string> header_;
   Columns columns_{};
-  std::vector<LabelRow> rows_;  // all their cells are `others`
+  std::vector<LabelRow> rows_;  // all their cells are `others`, and `labels` is a page or box
   std::map<std::string, const LabelRow*> by_key_;
   std::set<std::int64_t> unused_;  // lines
   std::map<std::pair<std::string, std::string>, std::vector<const LabelRow*>> of_specimens_;

@@ -271,6 +271,8 @@ void LabelRule::validate() const {
   if (from == LabelsFrom::geojson && needs_place)
     require_pattern("annotations", annotations, "{dir}/{stem}.geojson");
   check_classes(*this);
+  if (!columns.empty() && file.empty())
+    fail("columns", "is for a table of labels; the columns of a table of images have fixed titles");
   check_columns(*this);
   check_rest(*this);
   if (min_share < 1 || min_share > kMillion) {

@@ -16,6 +16,8 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/dataset/split/assign.h"
+#include "libfrag/labels/image_table.h"
 #include "libfrag/labels/scan_notes.h"
 
 namespace frag {
@@ -162,7 +164,7 @@ class FieldJoiner {
   void pass_over(std::vector<std::string> names, const char* reason) {
     std::erase_if(names, [this](const std::string& name) { return entries_of(name).empty(); });
     if (names.empty()) return;
-    for (const std::string& name : names) scan_.passed.push_back({name, reason});
+    for (const std::string& name : names) scan_.passed.push_back({name, reason, false, true});
     scan_.notes.push_back("not used: " + count_of(names.size(), "image") + ", for example " +
                           names.front() + ": " + reason);
   }
@@ -207,6 +209,20 @@ void place_by_rule(SourceScan& scan, const std::function<SourceScan()>& scan_by_
                          some_of(placed) + "), so the rule of --labels has placed them");
 }
 
+// If nothing is to be divided, as in `auto` and `eval`, a table may mark only the images of its
+// test.
+void train_on_the_rest(std::vector<LabelledFile>& files) {
+  std::map<std::string, std::string> of_group;
+  for (const LabelledFile& file : files) {
+    if (file.split) of_group.emplace(file.group.value_or(file.name), *file.split);
+  }
+  if (of_group.empty()) return;
+  for (LabelledFile& file : files) {
+    if (!file.split)
+      file.split = of_group.emplace(file.group.value_or(file.name), "train").first->second;
+  }
+}
+
 }  // namespace
 
 ChannelFields find_channel_fields(const std::vector<std::string>& names,
@@ -245,16 +261,20 @@ SourceScan scan_for_recipe(const fs::path& images, const Recipe& recipe, Decoder
   for (LabelledFile& entry : scan.files) {
     if (entry.micrometres_per_pixel == 0) entry.micrometres_per_pixel = recipe.pixel_size;
   }
+  if (std::string note = note_on_other_keys(scan, recipe); !note.empty())
+    scan.notes.push_back(std::move(note));
   const std::size_t listed = scan.files.front().channel_files.size();
   if (listed > 0 && listed != recipe.channel_files.size())
     throw Error(Errc::bad_input, recipe.labels.table + " has " + count_of(listed, "channel") +
                                      ", so channel_files must have as many marks, or be left out");
   if (listed == 0 && !recipe.channel_files.empty())
     scan = FieldJoiner(images, std::move(scan)).run(recipe.channel_files);
-  if (recipe.labels.table.empty() || !recipe.labels.places_files()) return scan;
+  if (recipe.labels.table.empty()) return scan;
   Recipe of_rule = recipe;
   of_rule.labels.table.clear();
-  place_by_rule(scan, [&] { return scan_for_recipe(images, of_rule, decoder); });
+  if (recipe.labels.places_files())
+    place_by_rule(scan, [&] { return scan_for_recipe(images, of_rule, decoder); });
+  if (parse_split(recipe.split).size() == 1) train_on_the_rest(scan.files);
   return scan;
 }
 

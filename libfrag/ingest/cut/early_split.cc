@@ -97,6 +97,16 @@ bool is_constant_in_the_way(const std::vector<LabelledFile>& files, const Recipe
 
 void require_possible_split(const std::vector<LabelledFile>& files, const Recipe& recipe) {
   const std::vector<SplitShare> splits = parse_split(recipe.split);
+  std::map<std::string_view, const LabelledFile*> first_of;
+  for (const LabelledFile& file : files) {
+    if (!file.group || !file.split) continue;
+    const LabelledFile& first = *first_of.emplace(*file.group, &file).first->second;
+    if (first.split == file.split) continue;
+    throw Error(Errc::bad_input,
+                "group " + in_quotes(*file.group) + " is assigned to two splits: " + first.name +
+                    " is in " + first.split.value_or("") + ", and " + file.name + " in " +
+                    *file.split + "; give all of its images the same split, or none");
+  }
   const bool all_stated =
       std::all_of(files.begin(), files.end(), [](const auto& file) { return !!file.split; });
   if (all_stated || recipe.labels.from == LabelsFrom::set) return;

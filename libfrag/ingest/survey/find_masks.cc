@@ -282,11 +282,15 @@ std::vector<LabelSource> find_masks(const std::filesystem::path& folder,
 }
 
 std::vector<std::string> evident_masks(const std::filesystem::path& folder,
-                                       const std::vector<std::string>& images) {
+                                       const std::vector<std::string>& images,
+                                       std::vector<std::string>& doubtful) {
   MaskFinder finder(folder, images, false);
   std::vector<LabelSource> sources = finder.run(images);
+  const std::vector<std::string> all = masks_among(images, sources);
   std::erase_if(sources, [&](const LabelSource& one) { return !finder.is_evident(one); });
-  return masks_among(images, sources);
+  std::vector<std::string> masks = masks_among(images, sources);
+  std::ranges::set_difference(all, masks, std::back_inserter(doubtful));
+  return masks;
 }
 
 std::vector<std::string> masks_among(const std::vector<std::string>& images,

@@ -16,8 +16,8 @@
 #include "libfrag/ingest/survey/exclusion.h"
 #include "libfrag/ingest/survey/folder_levels.h"
 #include "libfrag/ingest/survey/label_survey.h"
-#include "libfrag/ingest/survey/mask_survey.h"
 #include "libfrag/ingest/survey/strays.h"
+#include "libfrag/ingest/table/given_labels.h"
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/scan_notes.h"
 #include "libfrag/labels/tables/folder_tables.h"
@@ -36,7 +36,7 @@ class FolderSurveyor {
     if (from == LabelsFrom::set) return {};
     // A table says itself which files are images.
     if (scope_.labels.states("table")) {
-      if (!scope_.labels.states("values")) read_masks_of_table();
+      if (!scope_.labels.states("values")) take(survey_masks_of_table(images_, scope_.labels));
     } else if (!recipe_.labels.has_rows() || scope_.labels.states("labels")) {
       read_layout();
     }
@@ -92,19 +92,6 @@ class FolderSurveyor {
     found_.has_other_labels = true;
     found_.leaves_folders = !folders.readings.empty();
     take(std::move(other));
-  }
-
-  void read_masks_of_table() {
-    LabelRule rule;
-    rule.from = LabelsFrom::mask;
-    rule.table = scope_.labels.value_of("table");
-    LabelSource masks{LabelSource::masks, rule.table, {}};
-    for (const LabelledFile& file : scan_sources(images_, rule).files) {
-      if (!file.class_masks.empty()) return;  // only the user can name those
-      masks.pairs.push_back({file.name, std::filesystem::absolute(file.labels)});
-    }
-    masks.labels = "{stem}" + lower_extension(masks.pairs.front().label);
-    take(survey_masks(images_, masks, scope_.labels));
   }
 
   void take(FolderSurvey other) {

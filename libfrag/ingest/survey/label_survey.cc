@@ -296,7 +296,7 @@ Proposal LabelSurvey::reading_of(const LabelSource& source) const {
     reading.more.emplace_back("per", "pixel");
   for (const Proposal& need : source.needs) {
     reading.more.emplace_back(need.key, need.value);
-    if (need.key == "region") reading.evidence += ", and " + need.evidence;
+    if (need.key == "region" || need.key == "columns") reading.evidence += ", and " + need.evidence;
   }
   return reading;
 }
@@ -437,8 +437,7 @@ FolderSurvey LabelSurvey::weigh(const FolderClasses& folders) {
             : "some images may be the masks of others";
   }
   if (first.kind == LabelSource::masks && best.size() > 1 && likelier == Likelier::source)
-    found.problem +=
-        "; a further set can be a class, the region in which the labels are valid, or nothing";
+    found.problem += "; what do they mean? An answer does not use those that it does not name";
   if (std::ranges::any_of(best, [&](auto& one) { return outlines_other_class(one, first); }))
     found.problem += "; to learn all their classes, save the outlines of each image in one file";
   if (!unusable.empty() && unusable != found.problem) found.problem += "; " + unusable;

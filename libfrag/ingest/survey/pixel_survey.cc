@@ -103,7 +103,7 @@ class PixelSurveyor {
   void read(const std::vector<LabelledFile>& files) {
     constexpr std::size_t kFieldImages = 16;
     // Masks and outlines say themselves what counts.
-    const bool seeks_field = !asked_.states("field") && !recipe_.labels.within_sources();
+    const bool seeks_field = !asked_.states("field") && !files.empty() && files[0].labels.empty();
     const std::size_t step = std::max<std::size_t>(1, files.size() / kFieldImages);
     for (std::size_t i = 0; i < files.size(); ++i) {
       throw_if_stopped();

@@ -24,12 +24,13 @@ std::vector<KeyText> FolderSurvey::keys() const {
   return texts;
 }
 
-void FolderSurvey::require_clear(const std::string& command) const {
+void FolderSurvey::require_clear(const std::string& given, const std::string& command) const {
   if (problem.empty()) return;
   Notice question("unclear_labels", problem);
   question.command = command;
-  for (const Proposal& reading : readings) question.answers.push_back(reading.answer(command));
-  if (command.find(" --table") == std::string::npos) question.answers.push_back(answer_by_table());
+  for (const Proposal& reading : readings) question.answers.push_back(reading.answer(given));
+  if (given.find(" --table") == std::string::npos)
+    question.answers.push_back(answer_by_table(!readings.empty()));
   throw Error(Errc::bad_input, question);
 }
 

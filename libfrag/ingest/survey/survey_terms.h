@@ -47,7 +47,8 @@ struct FolderSurvey {
 
   std::vector<KeyText> keys() const;
   // Errc::bad_input if there is a problem, as a question with an answer for each reading.
-  void require_clear(const std::string& command) const;
+  // None repeats an option that is `given`, as in " --tile 8".
+  void require_clear(const std::string& given, const std::string& command = {}) const;
 };
 
 }  // namespace frag

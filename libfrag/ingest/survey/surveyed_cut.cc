@@ -58,20 +58,6 @@ std::vector<KeyText> keys_besides_labels(std::vector<KeyText> keys) {
   return keys;
 }
 
-std::string command_of_request(const CutRequest& request) {
-  const std::string images = shell_word(request.images.string());
-  std::string command = request.dataset.empty()
-                            ? "frag plan " + images
-                            : "frag cut " + images + " " + shell_word(request.dataset.string());
-  if (request.on_existing == OnExisting::replace) command += " --force";
-  if (request.on_bad_image == OnBadImage::stop) command += " --strict";
-  if (request.storage == Storage::strip) command += " --strip";
-  if (request.storage == Storage::in_place) command += " --in-place";
-  if (request.anonymous) command += " --anonymous";
-  if (!request.groups.empty()) command += " --groups " + shell_word(request.groups.string());
-  return command + options_text(request.recipe, request.keys) + " --survey";
-}
-
 // Pages and boxes are one group anyway, so the first row of their file stands for them.
 NamedColumns columns_of_sources(const SourceScan& scan, const SourceTable& sources) {
   std::vector<PlacedFile> files(sources.size());
@@ -115,7 +101,7 @@ void SurveyedCut::survey_new(const CutRequest& request, const std::vector<KeyTex
       {.pixels = request.survey ? PixelScope() : kForAdvice,
        .labels = {.stated = open, .most_masks = request.survey ? SIZE_MAX : kMasksForAdvice},
        .offers_groups = request.groups.empty() && !images_.is_unpacked()});
-  if (request.survey) survey.require_clear(command_of_request(request));
+  if (request.survey) survey.require_clear(options_text({}, request.keys));
   std::vector<KeyText> keys = open;
   for (const Proposal& proposal : survey.proposals) {
     const bool applies = request.survey || (needs_field && proposal.key == "field");

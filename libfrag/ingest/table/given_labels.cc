@@ -7,9 +7,8 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/recipe/asked_recipe.h"
+#include "libfrag/ingest/survey/mask_survey.h"
 #include "libfrag/labels/image_table.h"
-
-#include <filesystem>
 
 namespace frag {
 
@@ -57,11 +56,9 @@ std::vector<std::string> settle_labels(std::vector<KeyText>& keys, const fs::pat
   if (find("table") == keys.end()) return notes;
   const fs::path table = find("table")->second, below = images.folder() / table;
   if (!fs::exists(below)) require_table(table, images.folder());
-  const bool has_rule = AskedRecipe(recipe, {}).states("labels");
-  for (KeyText& key : keys_of_table(below)) {
-    if (find(key.first) == keys.end() && (key.first != "labels" || !has_rule))
-      keys.push_back(std::move(key));
-  }
+  const bool has_rule = find("labels") == keys.end() && AskedRecipe(recipe, {}).states("labels");
+  add_keys_of_table(below, keys);
+  if (has_rule) keys.erase(find("labels"));
   return notes;
 }
 
@@ -80,11 +77,26 @@ void require_table(const fs::path& table, const fs::path& images) {
               "folder of images, and any specimens; then run this command again"}));
 }
 
-Notice::Answer answer_by_table() {
+FolderSurvey survey_masks_of_table(const fs::path& images, const LabelScope& scope) {
+  LabelRule rule;
+  rule.from = LabelsFrom::mask;
+  rule.table = scope.value_of("table");
+  LabelSource masks;
+  for (const LabelledFile& file : scan_sources(images, rule).files) {
+    if (!file.class_masks.empty()) return {};  // only the user can name those
+    masks.pairs.push_back({file.name, fs::absolute(file.labels)});
+  }
+  masks.labels = "{stem}" + lower_extension(masks.pairs.front().label);
+  return survey_masks(images, masks, scope);
+}
+
+Notice::Answer answer_by_table(bool follows_others) {
   std::string name = kImageTable;
   for (int number = 2; fs::exists(name); ++number)
     name = "images-" + std::to_string(number) + ".csv";
-  return {"none of these; write a table in which I say what each file is", {{"table", name}}};
+  return {std::string(follows_others ? "none of these; " : "") +
+              "write a table in which I say what each file is",
+          {{"table", name}}};
 }
 
 }  // namespace frag

@@ -98,6 +98,14 @@ NameQuestion ask_about_names(const std::vector<std::string>& images) {
   std::set<Partition> seen;
   for (NamePart& part : parts_of_names()) {
     part.read(tried);
+    // "pitted_surface" names a class better than its first part does.
+    if (part.gaps.empty() && !classes.empty() && tried.size() == images.size() &&
+        part.values != classes.front().values &&
+        partition_of(part.values) == partition_of(classes.front().values) &&
+        divide_into_classes(part)) {
+      part.gaps = classes.front().gaps;
+      classes.front() = part;
+    }
     if (part.counts.size() < 2 || !seen.insert(partition_of(part.values)).second) continue;
     if (tried.size() < images.size()) part.read(images);
     if (part.images() == images.size() && part.counts.size() >= kLeastSpecimens &&
@@ -122,7 +130,9 @@ NameQuestion ask_about_names(const std::vector<std::string>& images) {
   for (std::size_t i = 0; i < classes.size(); ++i) {
     for (const NamePart& part : specimens) {
       if (question.readings.size() == 2 * kMostAnswers || part.gaps != first.gaps ||
-          part.counts.size() <= classes[i].counts.size())
+          part.counts.size() <= classes[i].counts.size() ||
+          count_parts(intersected(partition_of(part.values), partition_of(classes[i].values))) ==
+              images.size())  // a running number
         continue;
       Proposal both = question.readings[i];
       both.evidence += ", and " + says(part, "specimen");

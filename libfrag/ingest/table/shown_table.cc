@@ -38,7 +38,7 @@ SourceScan completed_rows(const Survey& survey, const SpecimenOf& specimen_of) {
       return a.group != b.group || a.class_name != b.class_name || a.split != b.split;
     };
     if (pages.empty()) {
-      scan.left_out.push_back({file.name, LeftOutFor::unreadable, problem});
+      scan.files.emplace_back(file).not_used = problem.empty() ? "it has no page" : problem;
     } else if (std::ranges::adjacent_find(pages, differ) == pages.end()) {
       scan.files.emplace_back(std::move(pages.front())).page = file.page;
     } else {
@@ -70,14 +70,15 @@ std::vector<std::pair<std::string, std::string>> some_rows(const ImageCells& cel
 std::string write_table(const std::filesystem::path& folder, const ImageCells& cells,
                         Recipe recipe) {
   const std::filesystem::path table = folder / kImageTable, rule = folder / "rule.toml";
-  const std::string text = csv_of_table(cells);
-  if (exists(table) && read_file(table) != text) {
-    throw Error(Errc::usage, table.string() +
-                                 " exists and differs, so it may hold your corrections; "
-                                 "remove it, or name another folder");
-  }
-  make_folders(folder);
-  write_file_atomic(table, text);
+  const auto write = [&folder](const std::filesystem::path& file, const std::string& text) {
+    if (exists(file) && read_file(file) != text)
+      throw Error(Errc::usage, file.string() +
+                                   " exists and differs, so it may hold your corrections; "
+                                   "remove it, or name another folder");
+    make_folders(folder);
+    write_file_atomic(file, text);
+  };
+  write(table, csv_of_table(cells));
   std::string advice = "correct it if need be, and give it back with " + spelled("--table", table);
   if (!recipe.labels.places_files()) return advice;
   recipe.labels.table.clear();
@@ -86,7 +87,7 @@ std::string write_table(const std::filesystem::path& folder, const ImageCells& c
   for (const char* key : {"group", "exclude", "links", "channel_files"}) {
     if (all.value(key, Json()) != usual.value(key, Json())) keys[key] = all[key];
   }
-  write_file_atomic(rule, keys_to_toml(keys));
+  write(rule, keys_to_toml(keys));
   return advice + "; with " + spelled("--recipe", rule) +
          " too, files without a row are placed as now";
 }

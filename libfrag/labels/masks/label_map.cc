@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/option_names.h"
 
 namespace frag {
 
@@ -75,7 +76,11 @@ CellGrid mask_grid(const Placement& placement, std::int64_t mask_width, std::int
                     (is_cropped ? " (" + size(region.width, region.height) + " after the crop)"
                                 : std::string()) +
                     "; it must show the whole source, at the same or a smaller scale" +
-                    (is_cropped ? ", or the cropped source at the same scale" : ""));
+                    (is_cropped ? ", or the cropped source at the same scale" : "") +
+                    (!is_cropped && mask_width == width && mask_height < height
+                         ? "; if it ends above a data bar, give " +
+                               spelled("--crop", "bottom=" + std::to_string(height - mask_height))
+                         : ""));
   }
   return CellGrid::for_tile(placement, mask_width, mask_height, tile);
 }

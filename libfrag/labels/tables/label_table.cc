@@ -93,7 +93,21 @@ class TableReader {
   }
   std::string group_note() const { return note_on_group_column(header_, *columns_); }
   std::vector<Notice> notes() const {
-    return is_exact_ ? std::vector<Notice>() : notes_on_columns(header_, *columns_, filled_);
+    if (!is_exact_) return notes_on_columns(header_, *columns_, filled_);
+    const auto group = columns_->index_of(ColumnRole::group);
+    std::vector<Notice> all;
+    for (std::size_t i = 0; i < header_.size() && !of_labels_.empty(); ++i) {
+      const std::string title = in_quotes(tidy_cell(header_[i]));
+      if (filled_[i] && of_labels_ == "class" && column_key(header_[i]) == "region")
+        all.emplace_back("the column " + title +
+                         " is not used, since a class holds for a whole image");
+      if (!filled_[i] || columns_->is_used(i) || !is_title_of_groups(header_[i])) continue;
+      const std::string advice =
+          "if the column " + title + " names the specimens, give it the title specimen";
+      if (!group) refuse_line(name_, 1, advice + "; otherwise add an empty column specimen");
+      if (!filled_[*group]) all.emplace_back(advice);
+    }
+    return all;
   }
 
   std::vector<LabelRow> rows;  // in the table's order, also those without a class
@@ -146,6 +160,7 @@ class TableReader {
     label.not_used = exact_name(cell(kNotUsed));
     label.region = path("region");
     if (of_labels_ != "class") label.labels = path(of_labels_.empty() ? "mask" : of_labels_);
+    if (of_labels_.empty() && label.labels.empty()) label.labels = path("annotations");
     while (fixed_.contains(kChannelColumn + std::to_string(label.channels.size() + 1)))
       label.channels.push_back(path(kChannelColumn + std::to_string(label.channels.size() + 1)));
     if (label.not_used.empty()) {

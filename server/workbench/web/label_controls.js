@@ -59,7 +59,7 @@ function show_question() {
     );
   $("question").hidden = !answers.length || Boolean(project.settings.own);
   $("question-text").textContent = text;
-  $("answers").replaceChildren(...answers.map(answer), $("no-answer"));
+  $("readings").replaceChildren(...answers.map(answer), $("no-answer"));
   for (const link of document.querySelectorAll("[download='images.csv']"))
     link.href = `${project.files}images.csv`;
 }

@@ -425,8 +425,8 @@ def check_question_and_table(chromium):
         page.begin("classify")
         page.wait_for("#question-text", "Which part is the class")
         page.screenshots("question")
-        assert "part 2 is the specimen" in page.each("#answers button")[-1]
-        page.click("#answers li:nth-last-child(2) button")
+        assert "part 2 is the specimen" in page.each("#readings button")[-1]
+        page.click("#readings li:nth-last-child(2) button")
         page.wait_for("#images-title", "12 images in 3 classes")
         table = page.download("#images .soft [download='images.csv']").read_text()
         assert table.count(",m0,") == 2, table

@@ -4,7 +4,9 @@
 #include <algorithm>
 
 #include "libfrag/base/events.h"
+#include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
+#include "libfrag/labels/image_table.h"
 #include "trainer/auto/items.h"
 #include "trainer/auto/test_images.h"
 #include "trainer/model/pixels/pixel_map.h"
@@ -13,20 +15,34 @@
 namespace frag::trainer {
 namespace {
 
-std::vector<KeyText> keys_of_labels(const LabelRule& trained, std::vector<KeyText> keys) {
+std::vector<KeyText> keys_of_labels(const LabelRule& trained, const std::filesystem::path& images,
+                                    std::vector<KeyText> keys) {
   const auto stated = [&](const char* name) {
     return std::ranges::find(keys, name, &KeyText::first);
   };
   const auto by_default = [&](const char* name, const std::string& text) {
     if (!text.empty() && stated(name) == keys.end()) keys.emplace_back(name, text);
   };
-  if (stated("table") != keys.end()) return keys;
+  for (const auto& [key, text] : std::vector(keys)) {
+    const std::filesystem::path table =
+        exists(images / text) ? images / text : std::filesystem::path(text);
+    if (key == "labels" && is_table_name(text) && is_table_of_images(table))
+      stated("labels")->first = "table";
+    if (stated("table") != keys.end() && stated("table")->second == text && exists(table))
+      add_keys_of_table(table, keys);
+  }
+  if (!trained.table.empty() && stated("table") == keys.end() && stated("region") == keys.end())
+    tell_note(
+        "the model has learned from a table; if that gave regions in which the labels are valid, "
+        "give those of the test with " +
+        spelled("--region") + " or " + spelled("--table"));
   by_default("region", trained.region);
   if (stated("values") == keys.end()) by_default("labels", trained.annotations);
   // The values count the files of the classes, so these must come in the same order.
   if (stated("values") == keys.end() && patterns_in(trained.mask).size() > 1)
     by_default("labels", trained.mask);
-  if (stated("labels") != keys.end() && !is_mask_pattern(stated("labels")->second)) {
+  if (stated("labels") != keys.end() && !is_mask_pattern(stated("labels")->second) &&
+      stated("labels")->second != "mask") {
     if (trained.from == LabelsFrom::geojson) by_default("rest", trained.rest);
     return keys;
   }
@@ -60,8 +76,9 @@ PixelEvaluation evaluate_pixels(PixelClassifier& classifier, const std::vector<s
                 "all labelled pixels are tested; leave out --count, --as-cut, --balance, "
                 "--seed and --target-accuracy");
   }
-  const TestImages test(places, classifier.card,
-                        are_images(places) ? keys_of_labels(classifier.labels, keys) : keys, asked);
+  const TestImages test(
+      places, classifier.card,
+      are_images(places) ? keys_of_labels(classifier.labels, places.front(), keys) : keys, asked);
   const PreparedData& data = test.data();
   const Catalog& catalog = data.folder->catalog();
   require_same_field(classifier.card.recipe.value(), catalog.recipe());

@@ -15,13 +15,16 @@ namespace frag::trainer {
 
 void tell_table(const PreparedData& data, const std::filesystem::path& folder) {
   const SourceTable& sources = data.folder->catalog().sources();
-  std::map<std::string_view, std::uint32_t> group_of;
-  std::vector<std::set<std::string>> files(data.group_names.size());
+  std::map<std::string_view, std::size_t> number_of;
+  std::set<std::pair<std::uint32_t, std::string_view>> places;
   for (std::size_t i = 0; i < sources.size(); ++i) {
-    group_of[sources.name(i)] = data.groups[i];
-    files[data.groups[i]].insert(file_of_source(std::string(sources.name(i))));
+    number_of[sources.name(i)] = i;
+    places.emplace(data.groups[i], sources.split(i));
   }
-  tell_choice({"specimen", count_of(files.size(), data.unknown_specimens ? "group" : "specimen"),
+  // Otherwise the rows would claim to know them, or contradict their splits. They are found again.
+  const bool are_settled = !data.unknown_specimens && places.size() == data.group_names.size();
+  tell_choice({"specimen",
+               count_of(data.group_names.size(), data.unknown_specimens ? "group" : "specimen"),
                some_of({data.group_names.begin(), data.group_names.end()}) +
                    (data.unknown_specimens ? "; the true specimens are not known" : "")});
   if (!data.rows && folder.empty()) return;
@@ -31,16 +34,17 @@ void tell_table(const PreparedData& data, const std::filesystem::path& folder) {
   std::map<std::string_view, std::string_view> reasons;
   for (const SkippedImage& image : data.skipped) reasons.emplace(image.name, image.reason);
   const auto specimen_of = [&](const ExaminedSource& source) -> std::optional<std::string> {
-    const auto found = group_of.find(source.row.name);
-    if (found == group_of.end()) {
+    const auto found = number_of.find(source.row.name);
+    if (found == number_of.end()) {
       const auto reason = reasons.find(file_of_source(source.row.name));
       throw Error(Errc::bad_input, reason == reasons.end() ? "it is blank or withdrawn"
                                                            : std::string(reason->second));
     }
-    // A name in every row would claim that the specimens are known.
-    if (data.unknown_specimens && files[found->second].size() == 1 && !source.group)
-      return std::nullopt;
-    return data.group_names[found->second];
+    const std::string& own = data.own_groups[found->second];
+    if (are_settled) return data.group_names[data.groups[found->second]];
+    return source.group || data.stated_groups || !data.rows->recipe.group.empty()
+               ? std::optional(own)
+               : std::nullopt;
   };
   const auto& [survey, images, recipe] = *data.rows;
   const ImageCells cells = cells_of_table(completed_rows(survey, specimen_of), images, recipe);

@@ -29,7 +29,8 @@ std::string origin_of_groups(const Recipe& recipe, bool has_table) {
   return "from the labels or the dataset";
 }
 
-Choice choice_of_groups(const Catalog& catalog, const SourceGroups& groups, bool has_table) {
+Choice choice_of_groups(const Catalog& catalog, const SourceGroups& groups, bool has_table,
+                        bool are_stated) {
   if (!groups.hidden.taken.empty() || groups.hidden.follows_earlier || !groups.overlaps.empty()) {
     return {"groups", count_of_groups(groups.united),
             evidence_for(groups.hidden) +
@@ -39,7 +40,8 @@ Choice choice_of_groups(const Catalog& catalog, const SourceGroups& groups, bool
                 "; if each image is a specimen of its own, give --independent"};
   }
   const std::string count = count_of_groups(groups.given);
-  if (groups.given_join) return {"groups", count, origin_of_groups(catalog.recipe(), has_table)};
+  if (groups.given_join || are_stated)
+    return {"groups", count, origin_of_groups(catalog.recipe(), has_table)};
   const auto is_part_of_file = [&](const SourcePair& pair) {
     return catalog.sources().name(pair.second).find('#') != std::string_view::npos;
   };
@@ -147,7 +149,12 @@ void find_groups(const DataRequest& request, bool keeps_splits, PreparedData& da
   data.image_groups = numbers_of(unite_groups(groups.given, groups.copies));
   if (data.image_groups == data.groups) data.image_groups.clear();
 
-  tell_choice(choice_of_groups(catalog, groups, !request.groups.empty()));
+  tell_choice(choice_of_groups(catalog, groups, !request.groups.empty(), data.states_specimens));
+  if (data.group_names.size() == 1 && !groups.hidden.taken.empty()) {
+    tell_warning({"other_groups",
+                  "the search has joined all images into one specimen, so no fair test is possible",
+                  {"if there are several, state them with {}", {{"group"}, {"table"}}}});
+  }
   tell_choice(choice_of_copies(sources, groups));
   for (const Notice& doubt : doubts_about(groups.hidden)) tell_note(doubt);
   warn_of_classes(catalog, groups.copies);

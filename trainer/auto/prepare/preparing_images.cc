@@ -93,7 +93,10 @@ DataRequest with_proposals(DataRequest request, const fs::path& images, Prepared
   if (request.surveys_pixels) scope.pixels = {.blends_dyes = request.blends_dyes};
   const AskedRecipe asked(request.recipe, std::move(others));
   FolderSurvey survey = survey_folder(images, asked, scope);
-  const bool has_table = std::ranges::count(request.keys, "table", &KeyText::first) > 0;
+  const LabelScope given{.stated = request.keys};
+  // Annotations that --labels names give classes to fragments, with or without a table.
+  const bool has_table =
+      given.states("table") && (!given.states("labels") || given.value_of("labels") == "geojson");
   for (Proposal& reading : survey.readings) {  // only `auto` has a command, and these options
     std::erase_if(reading.more, [&](const KeyText& key) {
       return request.command.empty() && (key.first == "per" || key.first == "only-split");
@@ -107,7 +110,7 @@ DataRequest with_proposals(DataRequest request, const fs::path& images, Prepared
                        {"name them, as with {}; images that have none are mapped by a prediction",
                         {{"labels", "masks/{stem}.png"}, {"labels", "{dir}/{stem}.geojson"}}}));
   }
-  survey.require_clear(request.command);
+  survey.require_clear(request.command + options_text({}, request.keys), request.command);
   std::vector<KeyText> completed = request.keys;
   for (const Proposal& proposal : survey.proposals)
     completed.emplace_back(proposal.key, proposal.value);
@@ -164,7 +167,7 @@ Survey survey_for_model(const fs::path& images, const Recipe& recipe) {
         "unclear_labels",
         error.what() + std::string("; if a table or the file names give the classes, say "
                                    "so with --labels"));
-    question.answers = {answer_by_table()};
+    question.answers = {answer_by_table(false)};
     throw Error(error.code(), question);
   }
 }

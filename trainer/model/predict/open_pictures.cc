@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "libfrag/base/digest.h"
+#include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/option_names.h"
@@ -225,9 +226,7 @@ NamedPath with_other_channels(const fs::path& path, const std::vector<std::strin
 }
 
 std::unique_ptr<PictureSource> open_table(const fs::path& folder, const PictureRules& rules) {
-  const fs::path table = fs::exists(rules.table) || !fs::exists(folder / rules.table)
-                             ? rules.table
-                             : folder / rules.table;
+  const fs::path table = fs::exists(folder / rules.table) ? folder / rules.table : rules.table;
   require_table(table, folder);
   LabelRule rule;
   rule.from = LabelsFrom::csv;
@@ -286,7 +285,13 @@ std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const Picture
   }
   // One file per dye may be as flat as a mask.
   if (rules.recipe.channel_files.empty()) {
-    const std::vector<std::string> masks = evident_masks(folder, images);
+    std::vector<std::string> doubtful;
+    const std::vector<std::string> masks = evident_masks(folder, images, doubtful);
+    if (!doubtful.empty())
+      tell_warning(
+          "these files are named like masks, but are nearly empty, so they count as images: " +
+          some_of({doubtful.begin(), doubtful.end()}) +
+          "; if they are masks, give only the folder of the images");
     std::erase_if(images,
                   [&](const std::string& name) { return std::ranges::binary_search(masks, name); });
     for (const std::string& name : masks)

@@ -265,6 +265,8 @@ Picture cut_page(const ImageFile& file, LabelledFile entry, std::uint32_t page, 
                             : file.info(page, recipe.picked).micrometres_per_pixel;
   if (stated <= 0) entry.micrometres_per_pixel = rules.default_pixel_size;
   Picture picture = PageCutter(file, std::move(entry), page, rules).run(std::move(recipe));
+  picture.page = page;
+  picture.all_pages = file.pages();
   if (rules.pixel_size > 0 && stated > 0 && std::abs(rules.pixel_size / stated - 1) > kSameSize) {
     picture.remarks.push_back(
         {{"overruled_pixel_size",

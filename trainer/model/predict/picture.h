@@ -47,6 +47,7 @@ struct Picture {
   bool is_cropped = false;                         // it is a box of its page
   std::int64_t page_width = 0, page_height = 0;  // at full resolution; 0 for a source of a dataset
   std::size_t pages = 1;                         // that are read of its file
+  std::uint32_t page = 0, all_pages = 1;         // in its file
   std::optional<SourcePixels> coarse{};          // of a slide: the same from a small level
   std::shared_ptr<const LabelImage> region{};    // 0 for the pixels that count; null: all
   std::size_t file = 0;                          // its number among all that a prediction reads

@@ -79,13 +79,14 @@ std::filesystem::path RegionRule::file_for(const PictureOrigin& origin) const {
 
 void RegionRule::apply(const PictureOrigin& origin, Picture& picture) const {
   const std::filesystem::path file = file_for(origin);
-  if (text_.empty() && file.empty()) return;
+  if (!limits(origin)) return;
   if (!picture.footprint)
     throw Error(Errc::bad_input, "a stripped dataset does not record where its pixels were; for " +
                                      spelled("--region") + ", give the image files");
   const Placement placement = placement_on_page(picture, *picture.footprint);
   if (looks_like_image(file) && std::filesystem::is_regular_file(file)) {
-    picture.region = std::make_shared<const LabelImage>(region_in_mask(file, {}, placement));
+    picture.region = std::make_shared<const LabelImage>(
+        region_in_mask(file, {picture.page, picture.all_pages, true}, placement));
     return;
   }
   OutlinedPage page;

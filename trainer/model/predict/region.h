@@ -20,6 +20,9 @@ class RegionRule {
 
   // Empty for a box.
   std::filesystem::path file_for(const PictureOrigin& origin) const;
+  bool limits(const PictureOrigin& origin) const {
+    return !text_.empty() || !origin.region.empty();
+  }
   // Gives the image its region. Errc::bad_input if that cannot be read, or has none of its pixels.
   void apply(const PictureOrigin& origin, Picture& picture) const;
 

@@ -110,7 +110,7 @@ TEST_CASE("a dataset keeps its splitter when images are added; a new split uses 
   test::write_image_set(dir / "images", 2, 4, 120, 96);
   cut(small_cut(dir));
   Tables tables = DatasetFolder(dir / "dataset").read_tables();
-  CHECK(tables.splitter == kNewestSplitter);
+  CHECK(tables.splitter == Splitter::v2);
   tables.splitter = Splitter::v1;
   replace_metadata(dir / "dataset", tables);
   add_pictures(dir, "class0", 40, 1);
@@ -119,7 +119,7 @@ TEST_CASE("a dataset keeps its splitter when images are added; a new split uses 
   ResplitOptions options;
   options.split = "50/50";
   resplit(dir / "dataset", options);
-  CHECK(DatasetFolder(dir / "dataset").read_tables().splitter == kNewestSplitter);
+  CHECK(DatasetFolder(dir / "dataset").read_tables().splitter == Splitter::v2);
 }
 
 TEST_CASE("an added image joins its group if the dataset spells it in another Unicode form") {
