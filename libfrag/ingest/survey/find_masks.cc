@@ -76,21 +76,6 @@ class MaskFinder {
     return sources;
   }
 
-  // A dark control is as flat as a mask, and may be called "no-label". But it has no painted areas,
-  // and its borders are not those of another image. Blank files say nothing either way.
-  bool is_evident(const LabelSource& source) {
-    constexpr std::size_t kLookedAt = 24;
-    int votes = 0;
-    for (const LabelledPair& pair : evenly_chosen(source.pairs, kLookedAt)) {
-      if (pair.label.ends_with('/')) return true;
-      const Glance& mask = glance(pair.label);
-      if (mask.is_seen && mask.sketch.empty()) continue;
-      votes += !mask.is_seen || mask.has_areas || follows(pair) ? 1 : -1;
-      if (std::abs(votes) == kJudgedMasks) break;
-    }
-    return votes > 0;
-  }
-
  private:
   const Glance& glance(const std::string& name) {
     throw_if_stopped();
@@ -279,18 +264,6 @@ std::vector<LabelSource> find_masks(const std::filesystem::path& folder,
   files.insert(files.end(), more.begin(), more.end());
   std::ranges::sort(files);
   return MaskFinder(folder, images, trusts_names).run(files);
-}
-
-std::vector<std::string> evident_masks(const std::filesystem::path& folder,
-                                       const std::vector<std::string>& images,
-                                       std::vector<std::string>& doubtful) {
-  MaskFinder finder(folder, images, false);
-  std::vector<LabelSource> sources = finder.run(images);
-  const std::vector<std::string> all = masks_among(images, sources);
-  std::erase_if(sources, [&](const LabelSource& one) { return !finder.is_evident(one); });
-  std::vector<std::string> masks = masks_among(images, sources);
-  std::ranges::set_difference(all, masks, std::back_inserter(doubtful));
-  return masks;
 }
 
 std::vector<std::string> masks_among(const std::vector<std::string>& images,

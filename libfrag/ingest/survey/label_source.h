@@ -42,10 +42,6 @@ std::vector<LabelSource> find_masks(const std::filesystem::path& folder,
                                     const std::vector<std::string>& images,
                                     const std::vector<std::string>& more = {},
                                     bool trusts_names = false);
-// Those of `images` whose contents leave no doubt that they are the masks of others, sorted.
-std::vector<std::string> evident_masks(const std::filesystem::path& folder,
-                                       const std::vector<std::string>& images,
-                                       std::vector<std::string>& doubtful);
 // Replaces sets of masks that each show one class by their union. If they may also be alternatives,
 // it adds the union as a rival, and likewise the reading that one is the region of another.
 void join_class_masks(const std::filesystem::path& folder, std::vector<LabelSource>& sources);

@@ -101,6 +101,8 @@ NameQuestion ask_about_names(const std::vector<std::string>& images) {
     // "pitted_surface" names a class better than its first part does.
     if (part.gaps.empty() && !classes.empty() && tried.size() == images.size() &&
         part.values != classes.front().values &&
+        std::ranges::any_of(
+            part.counts, [&](auto& one) { return classes.front().counts.contains(one.first); }) &&
         partition_of(part.values) == partition_of(classes.front().values) &&
         divide_into_classes(part)) {
       part.gaps = classes.front().gaps;

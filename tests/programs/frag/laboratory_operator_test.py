@@ -37,16 +37,11 @@ def pool(per_class=6):
 
 
 def actions(lab):
-    return [
-        (one["by"], one["action"]) for one in json.loads(lab.command("log", "--json"))
-    ]
+    return [(one["by"], one["action"]) for one in json.loads(lab.command("log", "--json"))]
 
 
 def tasks(lab):
-    return [
-        (one["name"], one["waiting"])
-        for one in json.loads(lab.command("tasks", "--json"))
-    ]
+    return [(one["name"], one["waiting"]) for one in json.loads(lab.command("tasks", "--json"))]
 
 
 def train_endlessly(person, name):
@@ -64,10 +59,7 @@ def check_queue(lab, anna, ben):
     quick.train()
     first, second = train_endlessly(ben, "First"), train_endlessly(ben, "Second")
     own = train_endlessly(anna, "Own")
-    until(
-        lambda: tasks(lab) == [("First", False), ("Second", True), ("Own", True)],
-        "the queue",
-    )
+    until(lambda: tasks(lab) == [("First", False), ("Second", True), ("Own", True)], "the queue")
     quick.ask("/v1/task", {"do": "classify", "model": 1, "folder": "."})
     quick.wait_for_task()
     assert first.ask("/v1/task")["task"]["state"] == "running"
@@ -94,10 +86,7 @@ def check_namesakes(lab, project):
 
     def label(person, image):
         person.ask("/v1/corrections", {"image": image, "class": "cells"})
-        person.ask(
-            "/v1/strokes",
-            {"image": image, "class": "dot", "radius": 3, "points": [[9, 9]]},
-        )
+        person.ask("/v1/strokes", {"image": image, "class": "dot", "radius": 3, "points": [[9, 9]]})
 
     for options in (), ("--renew",):
         assert '"Quick"' in lab.command("invite", "anna", *options, status=7)
@@ -126,28 +115,18 @@ def check_namesakes(lab, project):
     assert earlier in (left.folder() / "work/corrections.csv").read_text()
     label(own, "cells/cells-001.png")
     authors = {"cells/cells-000.png": earlier, "cells/cells-001.png": "anna"}
-    assert (
-        own.ask("/v1/images")["authors"]
-        == authors
-        == own.ask("/v1/labels")["paint"]["authors"]
-    )
+    assert own.ask("/v1/images")["authors"] == authors == own.ask("/v1/labels")["paint"]["authors"]
     return newcomer.within(project)
 
 
 def check_table_of_images(lab, person, files):
     """A withdrawal finds the files of rows that are not used, and leaves those that others need."""
-    own = person.new_project("table")
-    rows = [
-        f"{i}.png,m{i}.png,field.png,T-{i},{'revoked' * (i == 1)}\n" for i in (1, 2, 3)
-    ]
+    own = person.within(None).new_project("table")
+    rows = [f"{i}.png,m{i}.png,field.png,T-{i},{'revoked' * (i == 1)}\n" for i in (1, 2, 3)]
     rows.append("4.png,../../lock,,T-4,\n")
-    own.put(
-        "t.csv",
-        "".join(["path,mask,region,specimen,not_used_because\n", *rows]).encode(),
-    )
-    names = "1", "2", "3", "4", "m1", "m2", "m3", "field"
-    for name in names:
-        own.put(f"{name}.png", files[0].read_bytes() + name.encode())
+    own.put("t.csv", "".join(["path,mask,region,specimen,not_used_because\n", *rows]).encode())
+    for name in "1", "2", "3", "4", "m1", "m2", "m3", "field":
+        own.put(f"{name}.png", files[-1].read_bytes() + name.encode())
     labels = {"from": "mask", "table": "t.csv", "values": {"a": 0, "b": 255}}
     own.ask("/v1/settings", {"recipe": {"labels": labels}})
     assert "outside the folder" in str(own.ask("/v1/images")["left_out"])
@@ -161,20 +140,14 @@ def check_withdrawal(lab, trained, ben, files):
     """The patient is found by a name, by a table, by a copy, and after a mere removal."""
     extra = [file.read_bytes() + b"." for file in files[:4]]
     named, listed = ben.new_project("Named"), ben.new_project("Listed")
-    for name, content in zip(
-        ("P-1/a.png", "P-1_b.png", "P-10/a.png"), extra, strict=False
-    ):
+    for name, content in zip(("P-1/a.png", "P-1_b.png", "P-10/a.png"), extra, strict=False):
         named.put(name, content)
     named.ask("/v1/removal", {"files": ["P-1_b.png"]})
     listed.put("x.png", extra[3])
     listed.put("y.png", extra[1])
     listed.put("z.png", extra[2])
-    listed.put(
-        "rows.csv", b"path,class,patient\nx.png,a,P-1\ny.png,b,P-2\nz.png,b,P-3\n"
-    )
-    listed.ask(
-        "/v1/settings", {"recipe": {"labels": {"from": "csv", "file": "rows.csv"}}}
-    )
+    listed.put("rows.csv", b"path,class,patient\nx.png,a,P-1\ny.png,b,P-2\nz.png,b,P-3\n")
+    listed.ask("/v1/settings", {"recipe": {"labels": {"from": "csv", "file": "rows.csv"}}})
     for patient in "P-1", "P-10":  # equal files that tell no patient
         named.put(f"{patient}/blank.pgm", b"P5 8 8 255\n" + bytes(64))
         named.put(f"{patient}/notes.txt", b"stained twice")
@@ -183,12 +156,7 @@ def check_withdrawal(lab, trained, ben, files):
     trained.train()
 
     said = lab.command("withdraw", "P-1", "--dry-run")
-    for line in (
-        "  P-1/a.png",
-        "removed before: P-1_b.png",
-        "withdrawn: P-10/a.png",
-        "  y.png",
-    ):
+    for line in "  P-1/a.png", "removed before: P-1_b.png", "withdrawn: P-10/a.png", "  y.png":
         assert line in said, said
     assert len(named.ask("/v1/files")["files"]) == 7
     done = json.loads(lab.command("withdraw", "P-1", "--json"))["projects"]
@@ -208,19 +176,12 @@ def check_limits(lab, own):
     lab.command("quota", own.project, "1KiB")
     assert own.put("more.png", b"more")[0] == 507
     (listed,) = (
-        one
-        for one in json.loads(lab.command("list", "--json"))["projects"]
-        if one["quota"]
+        one for one in json.loads(lab.command("list", "--json"))["projects"] if one["quota"]
     )
-    assert (
-        listed["used"] == own.ask("/v1/sharing")["used"] > 1024 and listed["last_use"]
-    )
+    assert listed["used"] == own.ask("/v1/sharing")["used"] > 1024 and listed["last_use"]
     lab.command("quota", own.project, "0")
     own.ask("/v1/settings", {"from_scratch": True})
-    for option, problem in (
-        ("--task-minutes 0.001", "more time"),
-        ("--task-memory 1MiB", "memory"),
-    ):
+    for option, problem in ("--task-minutes 0.001", "more time"), ("--task-memory 1MiB", "memory"):
         with lab.restarted_with(option):
             own.ask("/v1/task", {"do": "train"})
             assert problem in own.wait_for_task("failed")["problem"]
@@ -230,9 +191,7 @@ def check_limits(lab, own):
         with lab.restarted_with(option):
             assert own.put("more.png", b"more")[0] == 507
             assert own.within(None).request("GET", "/healthz")[0] == 503
-            own.ask(
-                "/v1/corrections", {"image": "cells/cells-000.png", "class": "fibres"}
-            )
+            own.ask("/v1/corrections", {"image": "cells/cells-000.png", "class": "fibres"})
 
 
 def people():
@@ -247,14 +206,8 @@ def people():
         check_table_of_images(lab, trained, files)
         check_limits(lab, trained)
         assert set(actions(lab)) >= {
-            *(
-                ("(operator)", one)
-                for one in ("invite", "revoke", "stop task", "hand over")
-            ),
-            *(
-                ("(operator)", one)
-                for one in ("delete", "withdraw", "set quota", "change members")
-            ),
+            *(("(operator)", one) for one in ("invite", "revoke", "stop task", "hand over")),
+            *(("(operator)", one) for one in ("delete", "withdraw", "set quota", "change members")),
             *(("ben", one) for one in ("create", "start task", "end task", "remove")),
             *(("(server)", one) for one in ("start", "stop task", "carry out")),
         }
@@ -280,19 +233,13 @@ def check_withdrawal_from_share(lab, own):
     assert own.ask("/v1/offers", {"folder": "share/study"})["withdrawn"] == 1
     lab.kill_and_start(lambda: lab.restore("early"))
     left = [name for name in own.ask("/v1/files")["files"] if "fibres" in name]
-    assert (
-        left == ["study/fibres/fibres-000.png"]
-        and deleted.ask("/v1/files")["files"] == []
-    )
+    assert left == ["study/fibres/fibres-000.png"] and deleted.ask("/v1/files")["files"] == []
     deleted.request("DELETE", "/")
 
 
 def check_copies_of_away_originals(lab, anna):
     """They leave once the share is back, also if nobody opens the project of the originals."""
-    contents = {
-        name: Path("images/cells/cells-000.png").read_bytes() + name
-        for name in PATIENTS
-    }
+    contents = {name: Path("images/cells/cells-000.png").read_bytes() + name for name in PATIENTS}
     Path("share/later").mkdir()
     linked, copied = anna.new_project("Linked"), anna.new_project("Copied")
     for number, (name, content) in enumerate(contents.items()):
@@ -310,10 +257,7 @@ def check_copies_of_away_originals(lab, anna):
     until(lambda: lab.server.log.read_text().count("stays open") > 1, "it")
     Path("away").rename("share")
     # Q-3 was withdrawn only from one project.
-    until(
-        lambda: copied.ask("/v1/files")["files"] == ["2.png", "3.png"],
-        "the copies' end",
-    )
+    until(lambda: copied.ask("/v1/files")["files"] == ["2.png", "3.png"], "the copies' end")
     assert linked.ask("/v1/files")["files"] == ["later/Q-4.png"]
     assert copied.put("again.png", contents[b"Q-1"])[0] == 410
     assert actions(lab).count(("(server)", "withdraw")) == 3
@@ -325,9 +269,7 @@ def check_copies_of_away_originals(lab, anna):
 def check_share(lab, anna):
     own = anna.new_project("Shared")
     own.ask("/v1/offers", {"folder": "share/study"})
-    own.ask(
-        "/v1/corrections", {"image": "study/cells/cells-000.png", "class": "fibres"}
-    )
+    own.ask("/v1/corrections", {"image": "study/cells/cells-000.png", "class": "fibres"})
     before = own.ask("/v1/images")
 
     def is_away():
@@ -336,9 +278,7 @@ def check_share(lab, anna):
         return own.ask("/v1/labels") and own.ask("/v1/images")["corrections"]
 
     lab.kill_and_start(lambda: Path("share").rename("away"))
-    assert (
-        is_away() == before["corrections"] and "folders" in health(own)[1]["warnings"]
-    )
+    assert is_away() == before["corrections"] and "folders" in health(own)[1]["warnings"]
     Path("away").rename("share")
     until(lambda: not own.ask("/v1/project")["away"], "the share")
     assert own.ask("/v1/images") == before
@@ -347,13 +287,8 @@ def check_share(lab, anna):
 
     with lab.restarted_with(without="--offer share"):
         assert is_away() == before["corrections"]
-        assert (
-            own.put("new.png", Path("images/cells/cells-001.png").read_bytes())[0]
-            == 200
-        )
-        linked = [
-            name for name in own.ask("/v1/files")["files"] if name.startswith("study/")
-        ]
+        assert own.put("new.png", Path("images/cells/cells-001.png").read_bytes())[0] == 200
+        linked = [name for name in own.ask("/v1/files")["files"] if name.startswith("study/")]
         own.ask("/v1/removal", {"files": linked})
         assert own.ask("/v1/project")["away"] == []
 
@@ -366,10 +301,7 @@ def check_health(lab, anna):
     kept = record.read_bytes()
     record.write_bytes(kept[:20])
     assert health(own)[0] == 503
-    assert (
-        b"frag_laboratory_trouble 1"
-        in anna.request("GET", "/metrics", Authorization="")[1]
-    )
+    assert b"frag_laboratory_trouble 1" in anna.request("GET", "/metrics", Authorization="")[1]
     assert "broken record" in lab.command("list") and lab.command("check", status=3)
     assert [one["name"] for one in anna.ask("/v1/laboratory")["projects"]] == ["Shared"]
     record.write_bytes(kept)
@@ -379,17 +311,13 @@ def check_health(lab, anna):
 def check_certificates(lab, anna):
     def renew(days, names, age=1):
         now = datetime.datetime.now(datetime.UTC)
-        first, last = (
-            f"{now + datetime.timedelta(one):%Y%m%d%H%M%SZ}" for one in (-age, days)
-        )
+        first, last = (f"{now + datetime.timedelta(one):%Y%m%d%H%M%SZ}" for one in (-age, days))
         Path("index").write_text("")
         Path("ca.cnf").write_text(
             "[own]\ndatabase=index\nrand_serial=yes\nnew_certs_dir=.\ndefault_md=sha256\n"
             "policy=any\ncopy_extensions=copy\n[any]\ncommonName=supplied\n"
         )
-        openssl(
-            f"req -new -key key.pem -subj /CN=lab -addext subjectAltName={names} -out asked"
-        )
+        openssl(f"req -new -key key.pem -subj /CN=lab -addext subjectAltName={names} -out asked")
         openssl(
             "ca -batch -notext -config ca.cnf -name own -selfsign -keyfile key.pem -in asked "
             f"-startdate {first} -enddate {last} -out new.pem"
@@ -398,27 +326,16 @@ def check_certificates(lab, anna):
         lab.server.says("renewed certificate")
 
     renew(10, "IP:127.0.0.1", age=35)
-    until(
-        lambda: "ends on" in health(anna)[1]["warnings"].get("certificate", ""),
-        "the warning",
-    )
+    until(lambda: "ends on" in health(anna)[1]["warnings"].get("certificate", ""), "the warning")
     renew(90, "DNS:other.example.org")
     lab.kill_and_start()
     assert "is not for the name" in lab.server.log.read_text()
     renew(14, "IP:127.0.0.1", age=31)  # its client renews it now
     until(lambda: health(anna)[1]["status"] == "ok", "the end of the warning")
     with lab.restarted_with(without="--certificate certificate.pem --key key.pem"):
-        ssl.get_server_certificate(
-            ("127.0.0.1", lab.port), ca_certs="lab/tls/certificate.pem"
-        )
-        assert b"TLS Web Server Authentication" in openssl(
-            "x509 -in lab/tls/certificate.pem -text"
-        )
-        end = (
-            openssl("x509 -in lab/tls/certificate.pem -noout -dates")
-            .decode()
-            .splitlines()
-        )
+        ssl.get_server_certificate(("127.0.0.1", lab.port), ca_certs="lab/tls/certificate.pem")
+        assert b"TLS Web Server Authentication" in openssl("x509 -in lab/tls/certificate.pem -text")
+        end = openssl("x509 -in lab/tls/certificate.pem -noout -dates").decode().splitlines()
         first, last = (ssl.cert_time_to_seconds(line.partition("=")[2]) for line in end)
         assert 800 < (last - first) / 86400 <= 825
 
@@ -434,23 +351,15 @@ def check_encoders(lab, anna):
         'echo changed >"$HF_HOME/hub/changed" || echo refused; exit 1\n'
     )
     trainer.chmod(0o755)
-    variables = {
-        "HF_ENDPOINT": hub.url,
-        "HF_HUB_OFFLINE": "0",
-        "FRAG_TRAINER_PATH": str(trainer),
-    }
-    with lab.restarted_with(
-        "--encoder lab/net", without="--encoder encoder", **variables
-    ):
+    variables = {"HF_ENDPOINT": hub.url, "HF_HUB_OFFLINE": "0", "FRAG_TRAINER_PATH": str(trainer)}
+    with lab.restarted_with("--encoder lab/net", without="--encoder encoder", **variables):
         for name in "One", "Two":
             own = anna.new_project(name)
             for file in Path("images").glob("*/*-000.png"):
                 own.put(str(file.relative_to("images")), file.read_bytes())
             own.ask("/v1/task", {"do": "train"})
             said = own.wait_for_task("failed")["output"].split()
-            assert (
-                str(len(hub.files["model.safetensors"])) in said and "refused" in said
-            ), said
+            assert str(len(hub.files["model.safetensors"])) in said and "refused" in said, said
     assert hub.sent == len(hub.files["model.safetensors"])
     assert not Path("lab/encoders/hub/changed").exists()
 
@@ -466,15 +375,8 @@ def check_programs(lab, anna):
     converter.chmod(0o755)
     own = anna.new_project("Vendor")
     own.put("a.czi", b"ZISRAWFILE")
-    variables = {
-        "PATH": f"{converter.parent}:{os.environ['PATH']}",
-        "FRAG_BIOFORMATS": "",
-    }
-    for option, said in (
-        ("", b"not"),
-        ("--device cpu", b"not"),
-        ("--device auto", b"named"),
-    ):
+    variables = {"PATH": f"{converter.parent}:{os.environ['PATH']}", "FRAG_BIOFORMATS": ""}
+    for option, said in ("", b"not"), ("--device cpu", b"not"), ("--device auto", b"named"):
         with lab.restarted_with(option, **variables):
             answer = own.request("GET", "/files/own/thumbnail.jpg?image=a.czi")[1]
             assert said + b", unpacked" in answer, answer
@@ -505,9 +407,7 @@ def check_backup(lab, files):
     with ThreadPoolExecutor() as threads:
         working = [threads.submit(work, number) for number in range(3)]
         try:
-            until(
-                lambda: len(saved) >= 30 or any(one.done() for one in working), "labels"
-            )
+            until(lambda: len(saved) >= 30 or any(one.done() for one in working), "labels")
             before = saved.copy()
             lab.command("backup", "backup")
         finally:
@@ -521,24 +421,15 @@ def check_backup(lab, files):
     lab.server.stop()
     lab.restore("backup")
     said = lab.command("check")
-    assert (
-        "every file equals" in said and "withdrawal of" in said and "link of p2" in said
-    ), said
+    assert "every file equals" in said and "withdrawal of" in said and "link of p2" in said, said
     shutil.copytree("lab", "damaged", symlinks=True)
     next(Path("damaged").rglob("cells/*.png")).write_bytes(b"other")
-    assert "1 problem" in program(
-        "frag", "laboratory", "check", "--state", "damaged", status=3
-    )
+    assert "1 problem" in program("frag", "laboratory", "check", "--state", "damaged", status=3)
     lab.kill_and_start()
     assert members[2].request("GET", "/v1/files")[0] == 401
-    corrections, paint = (
-        owner.ask("/v1/images")["corrections"],
-        owner.ask("/v1/labels")["paint"],
-    )
+    corrections, paint = owner.ask("/v1/images")["corrections"], owner.ask("/v1/labels")["paint"]
     assert before[0][0] not in {*corrections, *owner.ask("/v1/files")["files"]}
-    assert (
-        set(corrections) <= set(owner.ask("/v1/files")["files"]) and not paint["notes"]
-    )
+    assert set(corrections) <= set(owner.ask("/v1/files")["files"]) and not paint["notes"]
     for name, label, content in before[1:]:
         assert corrections[name] == label and name in paint["painted"]
         assert (owner.folder() / "images" / name).read_bytes() == content
@@ -557,9 +448,7 @@ def service():
         check_programs(lab, anna)
         check_backup(lab, files)
     settings = Path(os.environ["FRAG_SOURCE_DIR"], "tools/laboratory.toml").read_text()
-    Path("service.toml").write_text(
-        settings.replace("\n# ", "\n").replace("8443", "port")
-    )
+    Path("service.toml").write_text(settings.replace("\n# ", "\n").replace("8443", "port"))
     assert "/etc/libfrag/grid.json" in program(
         "frag", "laboratory", "--config", "service.toml", status=4
     )
@@ -571,11 +460,7 @@ def hanging():
     shutil.copytree("images", "disk/study")
     patient = files[0].read_bytes() + b"."
     Path("disk/study/cells/P-1.png").write_bytes(patient)
-    with (
-        Laboratory() as lab,
-        Share("disk", "share") as share,
-        ThreadPoolExecutor(300) as threads,
-    ):
+    with Laboratory() as lab, Share("disk", "share") as share, ThreadPoolExecutor(300) as threads:
         anna = lab.open("--encoder encoder --offer share --offer images").invite("anna")
         held, other = anna.new_project("Held"), anna.new_project("Other")
         held.ask("/v1/offers", {"folder": "share/study"})

@@ -20,14 +20,9 @@ from programs import BIN, program
 
 
 def one_file_per_class():
-    pairs(
-        "images/{i}.png", "grain/{i}.png", lambda _, numbers: binary(None, numbers == 1)
-    )
+    pairs("images/{i}.png", "grain/{i}.png", lambda _, numbers: binary(None, numbers == 1))
     for i in 1, 2:
-        save(
-            f"pore/{i}.png",
-            binary(None, np.add.outer(range(64), range(64)) == 200 - 100 * i),
-        )
+        save(f"pore/{i}.png", binary(None, np.add.outer(range(64), range(64)) == 200 - 100 * i))
 
 
 def one_file_per_channel():
@@ -39,33 +34,15 @@ def one_file_per_channel():
 
 
 def above_a_data_bar():
-    pairs(
-        "images/{i}.png", "masks/{i}.png", lambda _, numbers: binary(None, numbers)[:48]
-    )
+    pairs("images/{i}.png", "masks/{i}.png", lambda _, numbers: binary(None, numbers)[:48])
 
 
 def pages_of_several_specimens():
     for name in "ab":
-        save(
-            f"{name}/stack.tif",
-            np.stack([scene()[0] for _ in "123"]),
-            photometric="minisblack",
-        )
+        save(f"{name}/stack.tif", np.stack([scene()[0] for _ in "123"]), photometric="minisblack")
 
 
-ODD_NAMES = (
-    "007",
-    "7",
-    "1.10",
-    "1.1",
-    "1.0",
-    "NA",
-    "3-1",
-    "MARCH1",
-    "=1+1",
-    "'a",
-    "größer",
-)
+ODD_NAMES = ("007", "7", "1.10", "1.1", "1.0", "NA", "3-1", "MARCH1", "=1+1", "'a", "größer")
 LAYOUTS = {
     **{name: (make, ()) for name, (make, _, _) in REGIONS.items()},
     **{name: (make, ()) for name, make in CLASSES.items()},
@@ -97,9 +74,7 @@ def store(path, rows, **dialect):
 
 def sources(dataset):
     lines = Path(dataset, "sources.jsonl").read_text().splitlines()
-    classes = dict(
-        enumerate(json.loads(Path(dataset, "dataset.json").read_text())["classes"])
-    )
+    classes = dict(enumerate(json.loads(Path(dataset, "dataset.json").read_text())["classes"]))
     rows = map(json.loads, lines)
     return {one["name"]: one | {"class": classes.get(one.get("class"))} for one in rows}
 
@@ -112,9 +87,7 @@ def dataset_of(*options, status=0):
 
 def plan(*options):
     shutil.rmtree("../plan", ignore_errors=True)
-    program(
-        "frag", "plan", ".", *TILES, "--write-table", "../plan", "--skip-bad", *options
-    )
+    program("frag", "plan", ".", *TILES, "--write-table", "../plan", "--skip-bad", *options)
     return read("../plan/images.csv")
 
 
@@ -125,9 +98,7 @@ def check_every_layout():
             make()
             split = "--split", "train" if name == "one painted slice" else "50/50"
             rows = plan("--survey", *split, *options)
-            found = dataset_of(
-                "--recipe", "../plan/rule.toml", "--skip-bad", *split, *crop(rows)
-            )
+            found = dataset_of("--recipe", "../plan/rule.toml", "--skip-bad", *split, *crop(rows))
             store("../saved.csv", rows[::-1], delimiter=";", quoting=csv.QUOTE_ALL)
             assert dataset_of("--table", "../plan/images.csv", *split) == found, name
             assert dataset_of("--labels", "../saved.csv", *split) == found, name
@@ -150,16 +121,10 @@ def check_corrections():
         classes, found = dataset_of("--table", "../t.csv")
         first = found["a/1.png"]
         assert sorted(found) == ["a/1.png", "a/3.png", "b/1.png", "b/2.png"]
-        assert (first["class"], first["group"], first["split"]) == (
-            "b",
-            "p1",
-            "test",
-        ), first
+        assert (first["class"], first["group"], first["split"]) == ("b", "p1", "test"), first
         assert classes == ["a", "b"] and first["micrometres_per_pixel"] == 0.5
         report = {row["file"]: row["reason"] for row in read("../d.frag.report.csv")}
-        assert (
-            report["a/2.png"] == "blurred" and "does not list it" in report["b/3.png"]
-        )
+        assert report["a/2.png"] == "blurred" and "does not list it" in report["b/3.png"]
 
         # With its rule beside it, an update places the files that have no row.
         dataset_of("--table", "../t.csv", "--recipe", "../plan/rule.toml")
@@ -169,9 +134,7 @@ def check_corrections():
         assert found["b/new1.png"]["class"] == found["a/1.png"]["class"] == "b"
         assert "a/2.png" not in found
 
-        said = program(
-            "frag", "plan", ".", *TILES, "--write-table", "../plan", status=2
-        )
+        said = program("frag", "plan", ".", *TILES, "--write-table", "../plan", status=2)
         assert "may hold your corrections" in said
 
         write("../t.csv", "path,class,patient\na/1.png,a,p\nb/1.png,b,q\n")
@@ -198,9 +161,7 @@ def check_faults():
         store("../t.csv", [rows[0] | {"mask": "../in/masks/1.png"}, *rows[1:]])
         cut("--table", "../t.csv")
         store("../t.csv", [row | {"values": "class0=255,class255=0"} for row in rows])
-        assert "column values is not used" in program(
-            "frag", "update", ".", "../d.frag", "--json"
-        )
+        assert "column values is not used" in program("frag", "update", ".", "../d.frag", "--json")
         store("../t.csv", [rows[0] | {"mask": "../in/masks/1.png"}, *rows[1:]])
         os.environ["FRAG_TABLES_STAY_INSIDE"] = "1"
         assert "outside the folder" in cut("--table", "../t.csv", status=8)
@@ -223,10 +184,7 @@ def check_a_layout_without_a_rule():
         write(
             "../t.csv",
             "Image,Channel 1,Channel 2,Mask\n"
-            + "".join(
-                f"{a}.png,{a}.png,{b}.png,{c}.png\n"
-                for a, b, c in ("xkq", "pzb", "ecm")
-            ),
+            + "".join(f"{a}.png,{a}.png,{b}.png,{c}.png\n" for a, b, c in ("xkq", "pzb", "ecm")),
         )
         cut("--table", "../t.csv")
         assert fragments() == {"class0": 48 - squares, "class255": squares}
@@ -247,24 +205,13 @@ def check_regions():
             pixels, numbers = scene()
             inside = np.zeros((64, 64), bool)
             inside[:, : 16 * (2 + i % 2)] = True
-            ring = [
-                [0, 0],
-                [int(inside[0].sum()), 0],
-                [int(inside[0].sum()), 64],
-                [0, 64],
-                [0, 0],
-            ]
+            ring = [[0, 0], [int(inside[0].sum()), 0], [int(inside[0].sum()), 64], [0, 64], [0, 0]]
             save(f"images/{i}.png", pixels)
             save(f"gt/{i}.png", binary(None, numbers * inside))
             save(f"roi/{i}.png", binary(None, inside))
-            outline = {
-                "type": "Feature",
-                "geometry": {"type": "Polygon", "coordinates": [ring]},
-            }
+            outline = {"type": "Feature", "geometry": {"type": "Polygon", "coordinates": [ring]}}
             write(f"../outlines/{i}.geojson", json.dumps(outline))
-        (command,) = (
-            one for words, one in answers(cut(status=3)).items() if "region" in words
-        )
+        (command,) = (one for words, one in answers(cut(status=3)).items() if "region" in words)
         program("frag", "cut", *command)
         found = fragments()
         assert sum(found.values()) == 4 * (3 + 2 + 3 + 2), found
@@ -278,26 +225,15 @@ def check_regions():
 def check_terminal():
     with new_folder():
         images("{p}/{c}/{i}.png", 2, p=("north", "south"), c="ab")
-        command = [
-            Path(BIN, "frag"),
-            "cut",
-            ".",
-            "../d.frag",
-            "--survey",
-            *map(str, TILES),
-        ]
+        command = [Path(BIN, "frag"), "cut", ".", "../d.frag", "--survey", *map(str, TILES)]
         for typed, status in ("\n", 3), ("9\nx\n2\n", 0):
             process, terminal = pty.fork()
             if process == 0:
                 os.execv(command[0], command)
             os.write(terminal, typed.encode())
-            said = subprocess.run(
-                ["cat"], stdin=terminal, capture_output=True, check=False
-            ).stdout
+            said = subprocess.run(["cat"], stdin=terminal, capture_output=True, check=False).stdout
             assert os.waitstatus_to_exitcode(os.waitpid(process, 0)[1]) == status, said
-        assert (
-            said.count(b"Type a number") == 3 and b"Next time, run: frag cut" in said
-        ), said
+        assert said.count(b"Type a number") == 3 and b"Next time, run: frag cut" in said, said
         assert {one["class"] for one in sources("../d.frag").values()} == {"a", "b"}
 
 
@@ -308,15 +244,9 @@ def check_one_line_for_one_fate():
         write("images/2.png", "no image")
         said = cut("--labels", "masks/{stem}.png", "--exclude", "", status=8)
         lines = [one for one in said.splitlines() if one.startswith("left out")]
-        assert (
-            len(lines) == 2 and "30 images" in lines[0] and "images/2.png" in lines[1]
-        ), said
-        said = cut(
-            "--labels", "masks/{stem}.png", "--exclude", "", "--events", status=8
-        )
-        assert (
-            said.count('"event":"left_out"') + said.count('"event": "left_out"') == 31
-        ), said
+        assert len(lines) == 2 and "30 images" in lines[0] and "images/2.png" in lines[1], said
+        said = cut("--labels", "masks/{stem}.png", "--exclude", "", "--events", status=8)
+        assert said.count('"event":"left_out"') + said.count('"event": "left_out"') == 31, said
 
 
 def check_own_output():

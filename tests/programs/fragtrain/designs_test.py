@@ -32,9 +32,7 @@ Field = collections.namedtuple("Field", "plate genotype dose name number")
 
 
 def attempt(*words):
-    done = subprocess.run(
-        [Path(BIN, "fragtrain"), *words], capture_output=True, text=True
-    )
+    done = subprocess.run([Path(BIN, "fragtrain"), *words], capture_output=True, text=True)
     assert done.returncode in (0, 3), (words, done.stderr)
     return done
 
@@ -62,9 +60,7 @@ def draw_fields(chance):
 def write_images(paths, seed):
     """Each specimen has its own brightness and grain."""
     noise = np.random.default_rng(seed)
-    looks = collections.defaultdict(
-        lambda: (noise.uniform(70, 170), noise.uniform(8, 25))
-    )
+    looks = collections.defaultdict(lambda: (noise.uniform(70, 170), noise.uniform(8, 25)))
     for field, path in paths.items():
         Path("in", path).parent.mkdir(parents=True, exist_ok=True)
         pixels = np.clip(noise.normal(*looks[field[:-1]], (32, 32)), 0, 255)
@@ -90,10 +86,7 @@ def pools(paths):
 
 def study(paths, counts, *options):
     done = attempt("study", "result", "-o", "study", "--events", *options)
-    kinds = {
-        json.loads(line).get("notice", {}).get("kind")
-        for line in done.stderr.splitlines()
-    }
+    kinds = {json.loads(line).get("notice", {}).get("kind") for line in done.stderr.splitlines()}
     is_silent = done.returncode == 0 and not kinds & {"namesakes", "no_specimens"}
     assert not (is_silent and pools(paths)), (options, paths)
     counts["refused" if done.returncode else "right" if is_silent else "warned"] += 1
@@ -110,24 +103,12 @@ def check_design(seed, counts):
         paths = {field: pattern.format(*field, i) for i, field in enumerate(fields)}
         with tempfile.TemporaryDirectory() as folder, contextlib.chdir(folder):
             write_images(paths, seed)
-            program(
-                "fragtrain",
-                "predict",
-                MODEL,
-                "in",
-                "--result",
-                "result",
-                "--threads",
-                1,
-            )
+            program("fragtrain", "predict", MODEL, "in", "--result", "result", "--threads", 1)
             if kind == "table":
                 check_table(paths, chance, counts)
                 continue
             gap = "/" if kind == "folders" else "_"
-            specimen, labels = (
-                f"([^/_]+){gap}field",
-                f"^[^/_]+{gap}(?P<class>[^/_]+){gap}",
-            )
+            specimen, labels = (f"([^/_]+){gap}field", f"^[^/_]+{gap}(?P<class>[^/_]+){gap}")
             require_whole_specimens(paths, "--labels", labels, "--group", specimen)
             study(paths, counts)
             study(paths, counts, "--specimen", specimen + "[^/]*$")
@@ -147,10 +128,7 @@ def check_table(paths, chance, counts):
     study(paths, counts, "--table", "t.csv")
     columns = "specimen=Plate+Mouse,condition=Genotype+Treatment"
     study(paths, counts, "--table", "t.csv", "--columns", columns)
-    found = {
-        row["image"]: (row["condition"], row["specimen"])
-        for row in read("study/images.csv")
-    }
+    found = {row["image"]: (row["condition"], row["specimen"]) for row in read("study/images.csv")}
     assert found == {
         path: (f"{one.genotype}/{cell(one.dose)}", f"{one.plate}/{cell(one.name)}")
         for one, path in paths.items()
@@ -159,10 +137,7 @@ def check_table(paths, chance, counts):
 
 def check_answers():
     """Each answer of a study ends its question, and `auto` asks which part of a name is which."""
-    fields = [
-        Field("", *one, 0)
-        for one in itertools.product(("WT", "KO"), "ab", ("m1", "m2"))
-    ]
+    fields = [Field("", *one, 0) for one in itertools.product(("WT", "KO"), "ab", ("m1", "m2"))]
     paths = {one: f"{one.genotype}/{one.dose}/{one.name}/1.png" for one in fields}
     write_images(paths, 1)
     program("fragtrain", "predict", MODEL, "in", "--result", "result")
@@ -171,10 +146,7 @@ def check_answers():
     *offered, by_table = map(shlex.split, re.findall(r"^    (--.*)$", said, re.M))
     sizes = []
     for options in offered:
-        assert (
-            "have one name"
-            not in attempt("study", "result", "-o", "study", *options).stderr
-        )
+        assert "have one name" not in attempt("study", "result", "-o", "study", *options).stderr
         rows = read("study/specimens.csv")
         sizes.append((len({row["condition"] for row in rows}), len(rows)))
     assert sizes == [(4, 8), (2, 8), (2, 4), (2, 4)], sizes
@@ -182,21 +154,14 @@ def check_answers():
     assert len(read(by_table[1])) == 8
 
     fields = [
-        Field("", g, "", f"m{m}", i)
-        for g in ("WT", "KO")
-        for m in range(4)
-        for i in range(3)
+        Field("", g, "", f"m{m}", i) for g in ("WT", "KO") for m in range(4) for i in range(3)
     ]
     with contextlib.chdir(tempfile.mkdtemp(dir=".")):
-        write_images(
-            {one: f"{one.genotype}_{one.name}_{one.number}.png" for one in fields}, 2
-        )
+        write_images({one: f"{one.genotype}_{one.name}_{one.number}.png" for one in fields}, 2)
         write_images({fields[0]: "overview_2027_1.png"}, 3)
         said = attempt("auto", "in", "-o", "m", "--dry-run", "--from-scratch").stderr
         assert "KO | m0 | 0" in said and "(KO, WT):" in said, "a stray file is no class"
-        command = re.search(
-            r"part 1 is the class.*part 2 is the specimen.*\n +(.*)", said
-        )[1]
+        command = re.search(r"part 1 is the class.*part 2 is the specimen.*\n +(.*)", said)[1]
         plan = attempt(*shlex.split(command)[1:]).stdout
         assert "4 specimens: m0, m1, m2, m3" in plan and "KO 50.0 % (12)" in plan, plan
         assert plan.count("\nrow ") == 5, plan
@@ -217,14 +182,8 @@ def check_predict():
     for _ in "12":
         program("fragtrain", "predict", MODEL, "steel", "--result", "steel/result")
     record = json.loads(Path("steel/result/result.json").read_text())
-    assert {one["image"].split("/")[0] for one in record["images"]} == {
-        "images",
-        "no-label",
-    }
-    assert {one["name"].split("/")[0] for one in record["ignored"]} == {
-        "masks",
-        "result",
-    }
+    assert {one["image"].split("/")[0] for one in record["images"]} == {"images", "no-label"}
+    assert {one["name"].split("/")[0] for one in record["ignored"]} == {"masks", "result"}
     assert "masks/0.png" in attempt("study", "steel/result", "-o", "study").stderr
 
     Path("t.csv").write_text(
@@ -234,9 +193,7 @@ def check_predict():
         program("fragtrain", "predict", MODEL, "steel", "--table", "t.csv").splitlines()
     )
     inside = np.count_nonzero(Image.open("steel/masks/0.png"))
-    assert sum(float(row[key]) for key in row if key.startswith("um2")) == 4 * inside, (
-        row
-    )
+    assert sum(float(row[key]) for key in row if key.startswith("um2")) == 4 * inside, row
 
 
 def check_pages():
@@ -247,36 +204,24 @@ def check_pages():
     pages[0].save("stacks/s.tif", save_all=True, append_images=pages[1:])
     masks[0].save("roi.tif", save_all=True, append_images=masks[1:])
     rows = (f"s.tif,{i},../roi.tif,m,{'blurred' * (i == 0)}\n" for i in range(3))
-    Path("t.csv").write_text(
-        "path,page,region,specimen,not_used_because\n" + "".join(rows)
-    )
+    Path("t.csv").write_text("path,page,region,specimen,not_used_because\n" + "".join(rows))
     options = "stacks", "--result", "of-pages", "--region", "roi.tif"
     program("fragtrain", "predict", MODEL, *options, "-o", "pages.csv")
     table = read("pages.csv")
-    areas = [
-        sum(int(row[key]) for key in row if key.startswith("pixels")) for row in table
-    ]
+    areas = [sum(int(row[key]) for key in row if key.startswith("pixels")) for row in table]
     assert areas == [np.count_nonzero(one) for one in masks], areas
     attempt("study", "of-pages", "-o", "of-pages-study", "--table", "t.csv")
-    assert [row["reason"] for row in read("of-pages-study/images.csv")] == [
-        "blurred",
-        "",
-        "",
-    ]
+    assert [row["reason"] for row in read("of-pages-study/images.csv")] == ["blurred", "", ""]
 
 
 def check_eval():
     """A table that does not name the classes of its masks gets those of the model."""
     options = "--values", "matrix=0,pore=255", "--from-scratch", "--frozen"
-    program(
-        "fragtrain", "auto", "steel/images", "-o", "named", "--labels", MASKS, *options
-    )
+    program("fragtrain", "auto", "steel/images", "-o", "named", "--labels", MASKS, *options)
     rows = (f"{i}.png,../masks/{i}.png\n" for i in range(4))
     Path("t.csv").write_text("path,mask\n" + "".join(rows))
     by_rule, by_table = (
-        json.loads(
-            program("fragtrain", "eval", "named", "steel/images", "--json", *labels)
-        )
+        json.loads(program("fragtrain", "eval", "named", "steel/images", "--json", *labels))
         for labels in (("--labels", MASKS), ("--table", "t.csv"))
     )
     assert by_table["verdict"] == by_rule["verdict"]
@@ -284,9 +229,7 @@ def check_eval():
     # The printed command tests just the row that the table has marked.
     rows = (f"{i}.png,../masks/{i}.png,{'test' * (i == 0)}\n" for i in range(4))
     Path("t.csv").write_text("path,mask,split\n" + "".join(rows))
-    said = program(
-        "fragtrain", "auto", "steel/images", "-o", "held", "--table", "t.csv", *options
-    )
+    said = program("fragtrain", "auto", "steel/images", "-o", "held", "--table", "t.csv", *options)
     command = shlex.split(re.search(r"is kept for: (.*)", said)[1])
     assert "measured on 1 image" in program(*command)
 

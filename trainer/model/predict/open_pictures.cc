@@ -23,6 +23,7 @@
 #include "libfrag/image/formats/several_files.h"
 #include "libfrag/ingest/cut/channel_files.h"
 #include "libfrag/ingest/cut/prepared_file.h"
+#include "libfrag/ingest/survey/glance.h"
 #include "libfrag/ingest/survey/label_source.h"
 #include "libfrag/ingest/table/given_labels.h"
 #include "libfrag/labels/file_walk.h"
@@ -203,6 +204,22 @@ bool is_map(const std::string& name) {
   return std::ranges::any_of(kEndings, [&](const char* ending) { return name.ends_with(ending); });
 }
 
+// A dark control is as flat as a mask, and may be called "no-label". But it has no painted areas,
+// and its borders are not those of another image. Blank files say nothing either way.
+bool are_clearly_masks(const fs::path& folder, const LabelSource& source) {
+  constexpr int kLookedAt = 24, kLead = 3;
+  int votes = 0;
+  for (const auto& [image, label] : evenly_chosen(source.pairs, kLookedAt)) {
+    if (label.ends_with('/')) return true;  // a mask for each object
+    const Glance mask = glance_at(folder / label);
+    if (mask.is_seen && mask.sketch.empty()) continue;
+    votes +=
+        !mask.is_seen || mask.has_areas || follows_borders(folder / image, folder / label) ? 1 : -1;
+    if (std::abs(votes) == kLead) break;
+  }
+  return votes > 0;
+}
+
 NamedPath named_field(const fs::path& folder, const ChannelField& field, std::string name) {
   NamedPath named{std::move(name), folder / field.files.front(), field.problem};
   for (const std::string& file : field.files) named.channel_files.push_back(folder / file);
@@ -285,8 +302,12 @@ std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const Picture
   }
   // One file per dye may be as flat as a mask.
   if (rules.recipe.channel_files.empty()) {
-    std::vector<std::string> doubtful;
-    const std::vector<std::string> masks = evident_masks(folder, images, doubtful);
+    std::vector<LabelSource> sources = find_masks(folder, images);
+    std::vector<std::string> doubtful = masks_among(images, sources);
+    std::erase_if(sources, [&](const LabelSource& one) { return !are_clearly_masks(folder, one); });
+    const std::vector<std::string> masks = masks_among(images, sources);
+    std::erase_if(doubtful,
+                  [&](const std::string& name) { return std::ranges::binary_search(masks, name); });
     if (!doubtful.empty())
       tell_warning(
           "these files are named like masks, but are nearly empty, so they count as images: " +
