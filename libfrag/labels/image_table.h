@@ -15,8 +15,6 @@
 
 namespace frag {
 
-inline constexpr const char* kImageTable = "images.csv";
-
 // The titles, and then a row for each source and for each image that is not used. `scan` is that of
 // `images` under `recipe`. Cells are as people should see them.
 using ImageCells = std::vector<std::vector<std::string>>;

@@ -19,7 +19,6 @@
 #include "libfrag/image/formats/several_files.h"
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/image_files.h"
-#include "libfrag/labels/image_table.h"
 #include "libfrag/labels/scan_notes.h"
 #include "libfrag/labels/tables/folder_tables.h"
 #include "libfrag/labels/tables/label_table.h"

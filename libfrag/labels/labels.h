@@ -20,6 +20,9 @@
 
 namespace frag {
 
+// The usual name of a table of images (image_table.h).
+inline constexpr const char* kImageTable = "images.csv";
+
 // A file, or a page or box of one, that becomes a source.
 struct LabelledFile {
   std::filesystem::path path;  // to open

@@ -90,13 +90,4 @@ FolderSurvey survey_masks_of_table(const fs::path& images, const LabelScope& sco
   return survey_masks(images, masks, scope);
 }
 
-Notice::Answer answer_by_table(bool follows_others) {
-  std::string name = kImageTable;
-  for (int number = 2; fs::exists(name); ++number)
-    name = "images-" + std::to_string(number) + ".csv";
-  return {std::string(follows_others ? "none of these; " : "") +
-              "write a table in which I say what each file is",
-          {{"table", name}}};
-}
-
 }  // namespace frag

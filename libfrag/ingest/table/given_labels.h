@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "frag/notice.h"
 #include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/ingest/survey/given_images.h"
 #include "libfrag/ingest/survey/survey_terms.h"
@@ -27,8 +26,5 @@ void require_table(const std::filesystem::path& table, const std::filesystem::pa
 
 // survey_masks() for those in the table that `scope` states. Errors as scan_sources().
 FolderSurvey survey_masks_of_table(const std::filesystem::path& images, const LabelScope& scope);
-
-// The last answer to every question about files. It names a table that does not exist yet.
-Notice::Answer answer_by_table(bool follows_others = true);
 
 }  // namespace frag

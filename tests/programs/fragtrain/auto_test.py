@@ -57,7 +57,11 @@ def check_images():
     plan = auto("images", "model", "--dry-run")["choices"]
     assert not Path("model").exists()
     made = auto("images", "model")
-    told = [one for one in plan if one["topic"] not in ("view", "head", "time")]
+    only_planned = "view", "head", "time", "specimen", "row"
+    told = [one for one in plan if one["topic"] not in only_planned]
+    (counts,) = (one for one in told if "--write-table" in one["reason"])
+    assert "down 55.6 % (10)" in counts["chosen"]
+    told.remove(counts)
     assert "embed" in [one["topic"] for one in told] and len(told) < len(plan)
     assert [one for one in told if one not in made["choices"]] == []
     assert made == json.loads(Path("model/auto.json").read_text())

@@ -301,7 +301,11 @@ def check_unclear_masks():
 def follow(refusal):
     """Runs each command that was printed, and yields the classes that it gives."""
     for command in re.findall(r"^ +\S*fragtrain (auto .*)$", refusal, re.M):
-        yield json.loads(program("fragtrain", *shlex.split(command)))["classes"]
+        words = shlex.split(command)
+        if "--table" in words:  # "none of these" writes a table to fill in
+            assert "has been written" in program("fragtrain", *words, status=4)
+        else:
+            yield json.loads(program("fragtrain", *words))["classes"]
 
 
 def check_published_layout():
@@ -337,7 +341,7 @@ def check_printed_commands():
     assert len(list(follow(program("fragtrain", "auto", "paper", *options, status=3)))) == 2
     for name in "grass_1", "grass_2", "grass_3", "gravel_1", "gravel_2", "gravel_3":
         save(f"flat/{name}.png", specimen(64, 64)[0])
-    options = "-o", "named", "--json", "--from", "encoder", "--independent"
+    options = "-o", "named", "--force", "--json", "--from", "encoder", "--independent"
     refusal = program("fragtrain", "auto", "flat", *options, status=3)
     assert list(follow(refusal)) == [["grass", "gravel"]], refusal
 
