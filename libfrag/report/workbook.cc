@@ -32,10 +32,19 @@ std::string letters_of_column(std::size_t column) {
   return letters;
 }
 
+// R's openxlsx searches the XML as text, and finds only double quotes.
+std::string element(const std::string& name,
+                    std::initializer_list<std::pair<const char*, std::string>> attributes,
+                    const std::string& content = "") {
+  std::string xml = "<" + name;
+  for (const auto& [key, value] : attributes) xml += " " + (key + ("=\"" + value)) + "\"";
+  return xml + (content.empty() ? "/>" : ">" + content + "</" + name + ">");
+}
+
 std::string xml_of_cell(const std::string& place, const std::string& cell, bool is_text) {
   if (cell.empty()) return "";
   if (!is_text && std::isfinite(parse_number(cell).value_or(NAN)))
-    return "<c r='" + place + "'><v>" + cell + "</v></c>";
+    return element("c", {{"r", place}}, "<v>" + cell + "</v>");
   std::string text = html_text(printable(cell));
   // Excel would read _x0041_ as A.
   for (std::size_t at = 0; (at = text.find("_x", at)) != std::string::npos; ++at) {
@@ -44,7 +53,8 @@ std::string xml_of_cell(const std::string& place, const std::string& cell, bool 
       at += 6;
     }
   }
-  return "<c r='" + place + "' t='inlineStr'><is><t xml:space='preserve'>" + text + "</t></is></c>";
+  const char* start = trimmed(text).size() < text.size() ? R"(<t xml:space="preserve">)" : "<t>";
+  return element("c", {{"r", place}, {"t", "inlineStr"}}, "<is>" + (start + text) + "</t></is>");
 }
 
 std::string xml_of_sheet(const CsvSheet& sheet) {
@@ -58,18 +68,20 @@ std::string xml_of_sheet(const CsvSheet& sheet) {
       throw Error(Errc::usage,
                   "this table has too many rows or columns for Excel; write it as .csv");
     widths.resize(row.fields.size());
-    rows += "<row r='" + std::to_string(count) + "'>";
+    std::string cells;
     for (std::size_t i = 0; i < row.fields.size(); ++i) {
       if (count == 1) has_names.push_back(is_column_of_names(row.fields[i]));
       widths[i] = std::clamp(row.fields[i].size() + 2, widths[i], kWidestColumn);
-      rows += xml_of_cell(letters_of_column(i) + std::to_string(count), row.fields[i],
-                          count == 1 || has_names.at(i));
+      cells += xml_of_cell(letters_of_column(i) + std::to_string(count), row.fields[i],
+                           count == 1 || has_names.at(i));
     }
-    rows += "</row>";
+    rows += element("row", {{"r", std::to_string(count)}}, cells);
   });
   for (std::size_t i = 1; i <= widths.size(); ++i)
-    columns += "<col min='" + std::to_string(i) + "' max='" + std::to_string(i) + "' width='" +
-               std::to_string(widths[i - 1]) + "' customWidth='1'/>";
+    columns += element("col", {{"min", std::to_string(i)},
+                               {"max", std::to_string(i)},
+                               {"width", std::to_string(widths[i - 1])},
+                               {"customWidth", "1"}});
   return "<cols>" + columns + "</cols><sheetData>" + rows + "</sheetData>";
 }
 
@@ -83,29 +95,29 @@ std::string workbook_of(std::span<const CsvSheet> sheets) {
   const auto add = [&](const std::string& name, const std::string& root, const char* schema,
                        const std::string& xml) {
     make_folders(files.emplace_back(folder.path() / name).parent_path());
-    write_file_atomic(files.back(), R"(<?xml version="1.0" encoding="UTF-8"?><)" + root +
-                                        " xmlns='" + schemas + schema + "' xmlns:r='" + of_links +
-                                        "'>" + xml + "</" + root + ">");
+    write_file_atomic(files.back(),
+                      R"(<?xml version="1.0" encoding="UTF-8"?>)" +
+                          element(root, {{"xmlns", schemas + schema}, {"xmlns:r", of_links}}, xml));
   };
   const auto link = [&](const std::string& id, const char* kind, const std::string& target) {
-    return "<Relationship Id='rId" + id + "' Type='" + of_links + kind + "' Target='" + target +
-           "'/>";
+    return element("Relationship",
+                   {{"Id", "rId" + id}, {"Type", of_links + kind}, {"Target", target}});
   };
-  const auto type = [](const std::string& part, const char* kind) {
-    return "<Override PartName='/xl/" + part +
-           "' ContentType='application/vnd.openxmlformats-officedocument.spreadsheetml." + kind +
-           "+xml'/>";
+  const std::string vendor = "application/vnd.openxmlformats-";
+  const auto type = [&](const std::string& part, const char* kind) {
+    return element("Override",
+                   {{"PartName", "/xl/" + part},
+                    {"ContentType", vendor + "officedocument.spreadsheetml." + kind + "+xml"}});
   };
   std::string names, links,
-      types =
-          "<Default Extension='rels' "
-          "ContentType='application/vnd.openxmlformats-package.relationships+xml'/>";
+      types = element("Default", {{"Extension", "rels"},
+                                  {"ContentType", vendor + "package.relationships+xml"}});
   const auto add_sheet = [&](const CsvSheet& sheet) {
     const std::string id = std::to_string(files.size() + 1),
                       part = "worksheets/sheet" + id + ".xml";
     add("xl/" + part, "worksheet", "spreadsheetml/2006/main", xml_of_sheet(sheet));
     names +=
-        "<sheet name='" + html_text(sheet.name) + "' sheetId='" + id + "' r:id='rId" + id + "'/>";
+        element("sheet", {{"name", html_text(sheet.name)}, {"sheetId", id}, {"r:id", "rId" + id}});
     links += link(id, "/worksheet", part);
     types += type(part, "worksheet");
   };
