@@ -2,10 +2,13 @@
 #include "libfrag/image/connected_regions.h"
 
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <map>
+#include <numbers>
 #include <numeric>
 #include <opencv2/imgproc.hpp>
+#include <span>
 #include <utility>
 
 namespace frag {
@@ -128,6 +131,47 @@ class FieldChords {
   std::map<int, double> counts_, chances_;
 };
 
+// Pixels of one class in a row.
+struct Stretch {
+  int begin, end;
+  std::uint8_t number;
+};
+
+// Pairs of labelled pixels are the steps of lines in eight directions, each of which stands for the
+// angles nearest to it (Crofton's formula). With four, lamellae would vary by 8 % as they turn.
+class TestLines {
+ public:
+  void add_row(const auto& stretches, MapRegions& sums) {
+    static const double kKnight = std::atan(0.5) / std::numbers::pi;
+    std::ranges::rotate(rows_, rows_.end() - 1);
+    rows_[0].assign(stretches.begin(), stretches.end());
+    follow(1, 0, kKnight, sums);
+    follow(0, 1, kKnight, sums);
+    for (const int side : {-1, 1}) {
+      follow(side, 1, 0.25 - kKnight, sums);
+      follow(2 * side, 1, 0.125, sums);
+      follow(side, 2, 0.125, sums);
+    }
+  }
+
+ private:
+  void follow(int across, int up, double share, MapRegions& sums) const {
+    const std::vector<Stretch>&own = rows_[0], &other = rows_.begin()[up];
+    const double of_crossing = share / std::hypot(across, up);
+    for (auto a = own.begin(), b = other.begin(); a != own.end() && b != other.end();
+         a->end < b->end + across ? ++a : ++b) {
+      const int pairs = std::min(a->end, b->end + across) - std::max(a->begin, b->begin + across);
+      if (pairs <= 0 || a->number == kUnlabelled || b->number == kUnlabelled) continue;
+      for (const std::uint8_t number : {a->number, b->number}) {
+        sums.lengths[number] += pairs * share / 2;
+        if (a->number != b->number) sums.crossings[number] += pairs * of_crossing;
+      }
+    }
+  }
+
+  std::array<std::vector<Stretch>, 3> rows_;  // the newest first
+};
+
 // The map has a frame of unlabelled pixels, so that its edge needs no rules of its own.
 class RegionScan {
  public:
@@ -138,15 +182,15 @@ class RegionScan {
   void add_row(int y, const std::uint8_t* numbers) {
     const std::size_t above = runs_.size();
     read_runs(numbers);
+    lines_.add_row(std::span(runs_).subspan(above), made_);
     for (std::size_t i = above, first = 0; i < runs_.size(); ++i) {
-      if (i > above) meet(i - 1, i, 1);
+      if (i > above) meet(i - 1, i);
       while (first < above && runs_[first].end < runs_[i].begin) ++first;
       for (std::size_t j = first; j < above && runs_[j].begin <= runs_[i].end; ++j)
         meet_above(j, i, y);
       const Run& run = runs_[i];
       if (run.number == kUnlabelled) continue;
       runs_[root_of(i)].region.add_run(run.begin, run.end, y);
-      made_.lengths[run.number] += run.end - run.begin - 1;
     }
     drop_runs(above);
   }
@@ -165,9 +209,7 @@ class RegionScan {
   }
 
  private:
-  struct Run {
-    int begin, end;
-    std::uint8_t number;
+  struct Run : Stretch {
     std::size_t parent;  // a later run of its region, or itself; the last one has the region
     GrowingRegion region{};
   };
@@ -175,7 +217,7 @@ class RegionScan {
   void read_runs(const std::uint8_t* numbers) {
     int chord = 0;
     const auto add = [&](int begin, int end, std::uint8_t number) {
-      runs_.push_back({begin, end, number, runs_.size()});
+      runs_.push_back({{begin, end, number}, runs_.size()});
       if (number != kUnlabelled) chord += end - begin;
       if (number == kUnlabelled && chord > 0) across_.add(std::exchange(chord, 0));
     };
@@ -193,16 +235,12 @@ class RegionScan {
     return i;
   }
 
-  // Two runs touch, with that many pairs of pixels that share an edge.
-  void meet(std::size_t earlier, std::size_t newest, int pairs) {
+  // Two runs touch.
+  void meet(std::size_t earlier, std::size_t newest) {
     Run &a = runs_[root_of(earlier)], &b = runs_[newest];
     if (a.number == kUnlabelled || b.number == kUnlabelled) {
       a.region.touches_edge = b.region.touches_edge = true;
       return;
-    }
-    for (const std::uint8_t number : {a.number, b.number}) {
-      made_.lengths[number] += pairs / 2.0;
-      if (a.number != b.number) made_.crossings[number] += pairs;
     }
     if (a.number != b.number || &a == &b) return;
     a.parent = newest;
@@ -212,7 +250,7 @@ class RegionScan {
   void meet_above(std::size_t upper, std::size_t lower, int y) {
     const Run &a = runs_[upper], &b = runs_[lower];
     const int begin = std::max(a.begin, b.begin), end = std::min(a.end, b.end);
-    meet(upper, lower, end - begin);
+    meet(upper, lower);
     if ((a.number == kUnlabelled) == (b.number == kUnlabelled)) return;
     for (int x = begin; x < end; ++x) {
       const int top = std::exchange(tops_[static_cast<std::size_t>(x)], y);
@@ -237,6 +275,7 @@ class RegionScan {
   std::vector<Run> runs_;  // of the row above, and then of this one
   std::vector<int> tops_;  // by column: where its chord began
   FieldChords across_, down_;
+  TestLines lines_;
   MapRegions made_;
   std::vector<cv::Size> extents_;  // of its regions
 };

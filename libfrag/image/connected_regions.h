@@ -28,7 +28,8 @@ struct ConnectedRegion {
 
 struct MapRegions {
   std::vector<ConnectedRegion> regions;  // in the order of their last rows
-  // Along all rows and columns: the length within each class, and the crossings of its boundary.
+  // Along lines one pixel apart, as a mean over all directions: the length within each class, and
+  // the crossings of its boundary.
   PerLabel<double> lengths{}, crossings{};
 };
 

@@ -25,38 +25,47 @@ RegionSizes::RegionSizes(const MapRegions& map, std::size_t number, double field
     area_ += area;
     if (one.spans) spanning_area_ += area;
     if (one.solidity < kIndented) indented_area_ += area;
-    if (one.touches_edge) continue;
-    diameters_.emplace_back(equivalent_diameter(area), one.weight);
-    number_ += one.weight;
-    aspect_ratios_ += one.weight * one.aspect_ratio;
+    if (one.touches_edge) {
+      ++at_edge_;
+    } else {
+      whole_.push_back(
+          {static_cast<float>(equivalent_diameter(area)), one.weight, one.aspect_ratio});
+    }
   }
 }
 
 void RegionSizes::add(const RegionSizes& more) {
-  diameters_.insert(diameters_.end(), more.diameters_.begin(), more.diameters_.end());
-  for (const auto sum : {&RegionSizes::field_, &RegionSizes::number_, &RegionSizes::aspect_ratios_,
-                         &RegionSizes::length_, &RegionSizes::crossings_, &RegionSizes::area_,
-                         &RegionSizes::spanning_area_, &RegionSizes::indented_area_})
+  whole_.insert(whole_.end(), more.whole_.begin(), more.whole_.end());
+  at_edge_ += more.at_edge_;
+  for (const auto sum :
+       {&RegionSizes::field_, &RegionSizes::length_, &RegionSizes::crossings_, &RegionSizes::area_,
+        &RegionSizes::spanning_area_, &RegionSizes::indented_area_})
     this->*sum += more.*sum;
 }
 
-std::array<double, kSizeMeasures.size()> RegionSizes::measures() const {
+std::array<double, kSizeMeasures.size()> RegionSizes::measures(double heaviest) const {
   const double none = std::nan("");
   const auto ratio = [none](double part, double whole) { return whole > 0 ? part / whole : none; };
   const double intercept = ratio(2 * length_, crossings_);
   if (is_continuous()) return {none, none, none, none, none, intercept};
-  auto sorted = diameters_;
-  std::ranges::sort(sorted);
+  std::vector<Whole> sorted = whole_;
+  std::ranges::sort(sorted, {}, &Whole::diameter);
+  double number = 0, aspect_ratios = 0;
+  for (Whole& one : sorted) {
+    if (one.weight > heaviest) one.weight = 1;
+    number += one.weight;
+    aspect_ratios += one.weight * one.aspect_ratio;
+  }
   const auto quantile = [&](double share) -> double {
     double below = 0;
-    for (const auto& [diameter, weight] : sorted) {
-      below += weight;
-      if (below >= share * number_) return diameter;
+    for (const Whole& one : sorted) {
+      below += one.weight;
+      if (below >= share * number) return one.diameter;
     }
     return none;
   };
-  return {ratio(number_, field_),         quantile(0.1), quantile(0.5), quantile(0.9),
-          ratio(aspect_ratios_, number_), intercept};
+  return {ratio(number, field_),        quantile(0.1), quantile(0.5), quantile(0.9),
+          ratio(aspect_ratios, number), intercept};
 }
 
 }  // namespace frag::trainer

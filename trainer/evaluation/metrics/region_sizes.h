@@ -5,8 +5,8 @@
 #pragma once
 
 #include <array>
+#include <cmath>
 #include <cstdint>
-#include <utility>
 #include <vector>
 
 namespace frag {
@@ -25,13 +25,12 @@ struct SizeMeasure {
   const char *key, *words;
   int dimension;  // the power of length in its unit
 };
-inline constexpr std::array<SizeMeasure, 6> kSizeMeasures{
-    {{"number", "number per area", -2},
-     {"d10", "D10", 1},
-     {"d50", "D50", 1},
-     {"d90", "D90", 1},
-     {"aspect_ratio", "aspect ratio", 0},
-     {"intercept", "mean intercept length", 1}}};
+inline constexpr std::array<SizeMeasure, 6> kSizeMeasures{{{"number", "number per area", -2},
+                                                           {"d10", "D10", 1},
+                                                           {"d50", "D50", 1},
+                                                           {"d90", "D90", 1},
+                                                           {"aspect_ratio", "aspect ratio", 0},
+                                                           {"intercept", "mean chord length", 1}}};
 inline constexpr std::size_t kNumberMeasure = 0, kMedianMeasure = 2;
 inline constexpr std::size_t kInterceptMeasure = 5;  // the only one that needs no regions
 
@@ -46,17 +45,24 @@ class RegionSizes {
   void add(const RegionSizes& more);
 
   // Those that do not touch the edge.
-  std::size_t regions() const { return diameters_.size(); }
+  std::size_t regions() const { return whole_.size(); }
+  std::size_t regions_at_edge() const { return at_edge_; }
   // Whether most of the class is a matrix or a network, which has no sizes within these images.
   bool is_continuous() const { return 2 * spanning_area_ > area_; }
   // The share of its area in indented regions. Objects that touch make such, but so do lobed ones.
   double indented() const { return area_ > 0 ? indented_area_ / area_ : 0; }
-  // In the order of kSizeMeasures; NaN if there is nothing to measure.
-  std::array<double, kSizeMeasures.size()> measures() const;
+  // In the order of kSizeMeasures; NaN if there is nothing to measure. A region whose weight
+  // exceeds `heaviest` counts once.
+  std::array<double, kSizeMeasures.size()> measures(double heaviest = HUGE_VAL) const;
 
  private:
-  std::vector<std::pair<float, float>> diameters_;  // with their weights
-  double field_ = 0, number_ = 0, aspect_ratios_ = 0, length_ = 0, crossings_ = 0;
+  struct Whole {
+    float diameter;
+    double weight, aspect_ratio;
+  };
+  std::vector<Whole> whole_;
+  std::size_t at_edge_ = 0;
+  double field_ = 0, length_ = 0, crossings_ = 0;
   double area_ = 0, spanning_area_ = 0, indented_area_ = 0;
 };
 

@@ -35,4 +35,19 @@ double student_quantile(double degrees) {
   return std::sqrt(degrees) * std::tan(steps * step);
 }
 
+// The tail is summed by itself, so that a small p keeps its digits.
+double student_p(double t, double degrees) {
+  constexpr int kSteps = 4000;
+  constexpr double kReach = 10;
+  const auto beyond = [degrees](double angle) {
+    const double step =
+        std::min(std::numbers::pi / 2 - angle, kReach / std::sqrt(degrees)) / kSteps;
+    double sum = 0;
+    for (int i = 0; i < kSteps; ++i)
+      sum += std::pow(std::abs(std::cos(angle + (i + 0.5) * step)), degrees - 1);
+    return sum * step;
+  };
+  return std::min(1.0, beyond(std::atan(std::abs(t) / std::sqrt(degrees))) / beyond(0));
+}
+
 }  // namespace frag::trainer

@@ -16,5 +16,7 @@ Spread spread_of(std::span<const double> values);
 
 // What Student's t exceeds with a probability of 2.5 %, for at least one degree of freedom.
 double student_quantile(double degrees);
+// The chance that it lies at least as far from 0 as `t`.
+double student_p(double t, double degrees);
 
 }  // namespace frag::trainer

@@ -68,6 +68,28 @@ TEST_CASE("discs that the edge cuts bias neither the number nor the sizes") {
   CHECK(found[kInterceptMeasure] == Approx(areas / widths).epsilon(0.03));
 }
 
+TEST_CASE("the chords of lamellae and ellipses do not change as the specimen turns") {
+  const bool are_lamellae = GENERATE(true, false);
+  const double width = GENERATE(4.0, 12.0);
+  std::vector<double> found;
+  for (int degrees = 0; degrees < 180; degrees += 15) {
+    const double c = std::cos(degrees * std::numbers::pi / 180),
+                 s = std::sin(degrees * std::numbers::pi / 180);
+    found.push_back(sizes_in_field(480, [&](double x, double y) {
+                      if (are_lamellae) return std::fmod(x * c + y * s + 1000.3, 3 * width) < width;
+                      x = std::fmod(x, 80.17) -
+                          40;  // so their centres fall on all places within a pixel
+                      y = std::fmod(y, 80.17) - 40;
+                      return std::hypot((x * c + y * s) / 5, y * c - x * s) < width / 2;
+                    }).measures()[kInterceptMeasure]);
+  }
+  CHECK(std::ranges::max(found) / std::ranges::min(found) <= 1.05);
+  // Cauchy's formula; an ellipse with the half axes 5 and 1 has a perimeter of 21.01.
+  CHECK(found[1] ==
+        Approx(std::numbers::pi * width / 2 * (are_lamellae ? 1 : 5 * std::numbers::pi / 21.01))
+            .epsilon(0.04));
+}
+
 TEST_CASE("each size has its own verdict, and objects that touch are doubtful") {
   const auto pairs = [](double radius) {
     return sizes_in_field(600, [radius](double x, double y) {
