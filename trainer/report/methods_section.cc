@@ -78,10 +78,14 @@ class Methods {
                          " classes with libfrag " FRAG_VERSION ".");
     describe_preparation();
     maps ? describe_pixels() : describe_network();
+    if (const std::string labels = chosen("labelling"); !labels.empty())
+      sentences_.push_back("The labels of its training were " + labels + ".");
     describe_training();
     if (const Verdict* verdict = report_.verdict; verdict != nullptr && score_of(*verdict)) {
       maps ? describe_test_of_maps(*verdict) : describe_test(*verdict);
       describe_limits(*verdict);
+    } else if (maps && verdict != nullptr) {
+      sentences_.emplace_back("The classifier was not tested on held-out labels of two classes.");
     }
     std::vector<std::string> all{join(sentences_, " ")};
     all.insert(all.end(), references_.begin(), references_.end());

@@ -120,7 +120,8 @@ void measure_overlap(const Trial& trial, Verdict& verdict, MapRatings& maps) {
     maps.guess_accuracy = std::max(maps.guess_accuracy, all.labelled(c) / all.all());
   }
   verdict.chance = maps.guess_accuracy / present;
-  verdict.no_better_than_chance = maps.mean_iou.value <= verdict.chance;
+  verdict.no_better_than_chance =
+      tells_classes_apart(verdict) && maps.mean_iou.value <= verdict.chance;
 }
 
 double share_error_of(const Trial& trial, std::span<const std::uint32_t> places) {
@@ -210,7 +211,8 @@ void measure(const Trial& trial, Verdict& verdict) {
 }
 
 std::optional<Rating> score(const Verdict& verdict) {
-  return verdict.maps ? std::optional(verdict.maps->mean_iou) : std::nullopt;
+  if (!verdict.maps || !tells_classes_apart(verdict)) return std::nullopt;
+  return verdict.maps->mean_iou;
 }
 
 Grade grade(const Verdict& verdict) {
@@ -229,6 +231,11 @@ Grade grade(const Verdict& verdict) {
 }
 
 }  // namespace
+
+bool tells_classes_apart(const Verdict& verdict) {
+  return std::ranges::count_if(verdict.classes,
+                               [](const auto& one) { return one.iou.has_value(); }) > 1;
+}
 
 const TaskMeasures kMeasures{
     .name = "mean IoU",

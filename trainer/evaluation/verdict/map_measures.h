@@ -13,6 +13,8 @@ extern const TaskMeasures kMeasures;
 // Maps with a lower mean IoU are graded as weak.
 inline constexpr double kGoodIou = 0.7;
 
+// A test whose labels have a single class is none: a map without the others would pass it.
+bool tells_classes_apart(const Verdict& verdict);
 // The classes that the mean IoU leaves out, as "the class pore"; empty if all count.
 std::string omitted_text(const Verdict& verdict);
 // The table of its classes, with its header first; empty without images.

@@ -88,7 +88,6 @@ Verdict read(const Json& figures, const std::vector<std::string>& classes,
                                   count("images"), count("fragments"),
                                   count("images_by_classifier")};
     }
-    verdict.no_better_than_chance = rating("mean_iou").value <= verdict.chance;
   }
   for (const Json& row : json_get<Json>(figures, "classes", what)) {
     verdict.classes.push_back(
@@ -102,6 +101,8 @@ Verdict read(const Json& figures, const std::vector<std::string>& classes,
   }
   if (verdict.classes.size() != classes.size())
     throw Error(Errc::bad_input, what + ": key \"classes\" must have a row for each class");
+  verdict.no_better_than_chance =
+      tells_classes_apart(verdict) && rating("mean_iou").value <= verdict.chance;
   for (const Json& row : json_get<Json>(figures, "warnings", what)) {
     verdict.warnings.push_back(
         {json_get<std::string>(row, "kind", what), json_get<std::string>(row, "text", what)});

@@ -86,6 +86,13 @@ std::vector<std::string> sentences(const Verdict& verdict) {
   const MapRatings& maps = *verdict.maps;
   const std::optional<Interval>& interval = maps.mean_iou.interval;
   const std::string omitted = of_pixels::omitted_text(verdict);
+  if (!tells_classes_apart(verdict)) {
+    return {
+        "The labels of the test lack " + omitted + ", so the maps and area fractions are untested.",
+        "Of the one class that they have, " + in_points(maps.accuracy.value) +
+            " % of the pixels are right.",
+        "Label the other classes in more images, or count points: fragtrain predict --points."};
+  }
   std::vector<std::string> all{
       "The mean IoU is " + format_fixed(maps.mean_iou.value, 3) +
           (interval ? " (95 % interval: " + overlap_range(*interval) + ")" : "") + ", and " +
@@ -123,7 +130,7 @@ std::vector<std::string> short_sentences(const Verdict& verdict) {
   std::vector<std::string> all = sentences(verdict);
   const auto iou_of = [](const ClassVerdict& one) { return one.iou ? one.iou->value : 2; };
   const auto weakest = std::ranges::min_element(verdict.classes, {}, iou_of);
-  if (weakest != verdict.classes.end() && weakest->iou) {
+  if (tells_classes_apart(verdict) && weakest->iou) {
     all.push_back("The lowest IoU (intersection over union) is " +
                   format_fixed(iou_of(*weakest), 3) + ", for " + short_name(weakest->name) + ".");
   }
@@ -150,7 +157,7 @@ std::vector<std::vector<std::string>> class_rows(const Verdict& verdict) {
 
 std::vector<std::vector<std::string>> size_rows(const Verdict& verdict) {
   std::vector<std::vector<std::string>> rows{
-      {"class", "regions", "number", "D10", "D50", "D90", "aspect", "intercept"}};
+      {"class", "regions", "number", "D10", "D50", "D90", "aspect", "chord"}};
   for (const ClassVerdict& one : verdict.classes) {
     if (one.sizes.grade(kInterceptMeasure) == "untested") continue;
     rows.push_back(
