@@ -56,7 +56,8 @@ frag_library(trainer/encoders
 frag_library(trainer/model
   USES libfrag/report trainer/encoders
   LIBRARIES ${TORCH_LIBRARIES} onnx_proto opencv_core opencv_imgproc protobuf::libprotobuf
-  O3 pixels/box_maps pixels/filters pixels/patch_map pixels/pixel_map pixels/planes
+  O3 pixels/box_maps pixels/class_looks
+    pixels/filters pixels/patch_map pixels/pixel_map pixels/planes
   UNITS heads/,export/ portable/  # a change of the others need not compile LibTorch's headers
   WITHOUT ${FRAG_MODEL_WITHOUT})
 

@@ -12,6 +12,7 @@
 #include "libfrag/base/scattered.h"
 #include "libfrag/image/resize.h"
 #include "trainer/auto/plan/rules.h"
+#include "trainer/model/pixels/class_looks.h"
 #include "trainer/model/pixels/planes.h"
 #include "trainer/nn/models/unet_shape.h"
 
@@ -109,12 +110,21 @@ std::optional<PixelFamiliarity> familiarity_of(Network& network, const LabelledI
                shrink * block_for(pixels_in(windows) / pixels_of_images(network, kFinerBlocks)));
   BlocksBySource blocks;
   const std::vector<std::uint32_t> sources = sources_of(windows);
-  for (const std::uint32_t source : sources) blocks[source];
+  std::map<std::uint32_t, ClassLooks> looks;
+  for (const std::uint32_t source : sources) {
+    blocks[source];
+    looks[source];
+  }
   map_windows(network, images, windows, {.block = block}, "describe",
               [&](const Picture& picture, const std::vector<MappedTile>& made) {
-                for (const MappedTile& tile : made)
-                  std::ranges::copy(tile.blocks,
-                                    std::back_inserter(blocks.at(picture.source.value())));
+                const std::uint32_t source = picture.source.value();
+                const Box image = extent_of(*picture.pixels);
+                const LabelImage tiles(image.width, image.height);
+                for (const MappedTile& tile : made) {
+                  std::ranges::copy(tile.blocks, std::back_inserter(blocks.at(source)));
+                  looks.at(source).add(mirrored_part(*picture.pixels, tiles.box_of(tile.number)),
+                                       tile.classes);
+                }
               });
   const std::vector<std::uint32_t> folds = images.folds_of(sources, seed);
   const auto in_folds = [&](const BlocksBySource& some) {
@@ -127,6 +137,9 @@ std::optional<PixelFamiliarity> familiarity_of(Network& network, const LabelledI
   const std::vector<FoldOfBlocks> all = in_folds(blocks);
   std::optional<PixelFamiliarity> made = fit_pixel_familiarity(all, models::kUnetFeatures, block);
   if (!made) return made;
+  ClassLooks of_all;
+  for (const auto& [source, own] : looks) of_all.add(own);
+  made->looks = of_all.table(network.card().classes.size());
   fit_means(*made, all);
   for (const double factor : {0.5, 2.0})
     fit_scale(*made, all, in_folds(magnified_blocks(network, images, windows, block, factor)));

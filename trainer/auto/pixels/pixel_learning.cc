@@ -18,6 +18,7 @@
 #include "trainer/auto/plan/rules.h"
 #include "trainer/auto/prepare/choices.h"
 #include "trainer/evaluation/verdict/wording.h"
+#include "trainer/model/pixels/class_looks.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/pixels/planes.h"
 
@@ -32,6 +33,7 @@ struct LearnedImage {
   std::uint32_t group = 0, fold = 0;
   std::vector<PatchMap> maps;          // per scale
   std::vector<DescribedBlock> blocks;  // with their parts in the held-out map
+  ClassLooks looks;                    // in the same
 };
 
 class PixelLearner {
@@ -138,6 +140,13 @@ class PixelLearner {
     sample_ = {.filters = made_.filters,
                .rates = rates_of_classes(labelled),
                .is_sparse = share < kShareOfStrokes};
+    const bool is_drawn = made_.labels.from == LabelsFrom::geojson;
+    tell_choice({"labelling",
+                 is_drawn            ? "outlines of annotated regions"
+                 : sample_.is_sparse ? "sparse strokes"
+                                     : "masks",
+                 sample_.is_sparse ? "they cover a small part of their images"
+                                   : "they cover much of their images"});
     tell_choice({"pixels",
                  format_fixed(taken / 1e6, 2) + " megapixels in " +
                      count_of(images_.size(), "image") + ", " + format_fixed(100 * share, 1) +
@@ -242,6 +251,9 @@ class PixelLearner {
     all.reserve(images_.size());
     for (const auto& [source, image] : images_) all.push_back({image.blocks, image.fold});
     made_.familiarity = fit_pixel_familiarity(all, made_.features(), block_);
+    ClassLooks looks;
+    for (const auto& [source, image] : images_) looks.add(image.looks);
+    if (made_.familiarity) made_.familiarity->looks = looks.table(classes().size());
   }
 
   // Tests one image with each smoothing.
@@ -263,6 +275,7 @@ class PixelLearner {
         const Image map = classes_in(box, probabilities, known, kSmoothings[i]);
         tests[i].add(*picture.pixels, box, truth, map);
         if (i > 0) continue;
+        image.looks.add(mirrored_part(*picture.pixels, box), map);
         for (DescribedBlock& block : describe_blocks(made_.filters.features(), planes, known, box,
                                                      extent(source), block_, &map))
           image.blocks.push_back(std::move(block));

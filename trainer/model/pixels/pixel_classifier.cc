@@ -125,6 +125,10 @@ class PixelWeightsReader {
     made.familiarity = {block, read("familiar", "directions")};
     if (plan_.contains("part_directions"))
       made.familiarity->of_parts = read("familiar_parts", "part_directions");
+    if (plan_.contains("looks"))
+      made.familiarity->looks =
+          tensor("familiar_looks",
+                 {std::ssize(made.card.classes), json_get<std::int64_t>(plan_, "looks", key_)});
     if (!plan_.contains("mean_directions")) return;
     made.familiarity->of_means = read("familiar_means", "mean_directions");
     made.familiarity->blocks_of_mean = json_get<std::size_t>(plan_, "blocks_of_mean", key_);
@@ -212,6 +216,10 @@ std::string PixelClassifier::weights() const {
     plan["directions"] = put_familiarity("familiar", familiarity->of_blocks);
     if (familiarity->of_parts)
       plan["part_directions"] = put_familiarity("familiar_parts", *familiarity->of_parts);
+    if (const std::int64_t width = std::ssize(familiarity->looks) / std::ssize(card.classes)) {
+      plan["looks"] = width;
+      put_tensor(all, "familiar_looks", familiarity->looks, {std::ssize(card.classes), width});
+    }
     if (familiarity->of_means) {
       plan["mean_directions"] = put_familiarity("familiar_means", *familiarity->of_means);
       plan["blocks_of_mean"] = familiarity->blocks_of_mean;

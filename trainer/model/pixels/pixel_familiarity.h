@@ -29,6 +29,7 @@ struct PixelFamiliarity {
   std::size_t blocks_of_mean = 0;
   // Scores of that mean, one for each other magnification that can be told from the right one.
   LinearHead of_scales{};
+  std::vector<float> looks{};  // ClassLooks::table() of the training; from 0.7.0 on
 
   // The largest that applies to the mean of that many blocks, or 0.
   double score_of_mean(std::span<const float> mean, std::size_t blocks) const;

@@ -8,6 +8,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/scattered.h"
 #include "trainer/model/parts/even_area.h"
+#include "trainer/model/pixels/class_looks.h"
 #include "trainer/model/pixels/even_tiles.h"
 #include "trainer/model/pixels/pixel_parcels.h"
 
@@ -155,6 +156,19 @@ void PixelMapping::take(std::size_t part, const ComputedPart& result) {
   }
 }
 
+double PixelMapping::score_of_looks(const std::vector<float>& trained) const {
+  constexpr std::uint64_t kMostViewedTiles = 32;
+  std::vector<Box> boxes;
+  for (const std::vector<BoxToMap>& part : parts_) {
+    for (const BoxToMap& tile : part) boxes.push_back(tile.box);
+  }
+  ClassLooks looks;
+  for (const std::uint64_t i : scattered(boxes.size(), kMostViewedTiles))
+    looks.add(mirrored_part(pixels_, boxes[i]), map_.labels.part(boxes[i]));
+  const std::size_t classes = classifier_.card.classes.size();
+  return distance_of_looks(looks.table(classes), trained, classes);
+}
+
 PixelMap PixelMapping::finish() && {
   const PerLabel<std::uint64_t> areas = map_.labels.areas();
   map_.pixels.assign(areas.begin(), areas.begin() + std::ssize(classifier_.card.classes));
@@ -166,6 +180,8 @@ PixelMap PixelMapping::finish() && {
     const std::vector<float> mean = divided(block_sums_, static_cast<double>(blocks_.size()));
     map_.unfamiliar = std::max(*map_.unfamiliar, familiar->score_of_mean(mean, blocks_.size()));
   }
+  if (map_.unfamiliar > 1 && familiar && !familiar->looks.empty())
+    map_.unfamiliar = std::min(*map_.unfamiliar, score_of_looks(familiar->looks));
   for (double& sum : map_.mean_probabilities) sum /= taken_pixels_;
   map_.mean_features = divided(feature_sums_, taken_pixels_);
   return std::move(map_);

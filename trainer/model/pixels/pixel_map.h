@@ -52,6 +52,7 @@ class PixelMapping final : public ImageParts {
 
  private:
   double seconds_of(std::span<const BoxToMap> tiles) const;
+  double score_of_looks(const std::vector<float>& trained) const;
 
   PixelClassifier& classifier_;
   const DecodedSource& pixels_;
