@@ -42,6 +42,7 @@ struct PageInfo {
   int bits = 8;                    // per stored sample: 8, or 16 for anything deeper
   // Of level 0, by the rules in pixel_scale.h. 0: unknown.
   double micrometres_per_pixel = 0;
+  bool has_oblong_pixels = false;  // that is why the size is unknown
   // True if reading a region decodes only that region, false if it decodes the whole page.
   bool by_region = false;
   std::vector<PageLevel> levels;  // largest first; at least one

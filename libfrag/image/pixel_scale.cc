@@ -62,4 +62,12 @@ double micrometres_per_pixel(const ScaleHints& hints) {
   return from_resolution(hints);
 }
 
+bool has_oblong_pixels(ScaleHints hints) {
+  if (micrometres_per_pixel(hints) > 0) return false;
+  const std::vector<OmeImage> images = read_ome(hints.description, 0, 1);
+  if (hints.per_unit_y > 0) hints.per_unit_y = hints.per_unit_x;
+  return hints.is_oblong_by_microscope || (!images.empty() && images.front().is_oblong) ||
+         micrometres_per_pixel(hints) > 0;
+}
+
 }  // namespace frag

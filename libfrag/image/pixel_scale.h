@@ -27,9 +27,12 @@ struct ScaleHints {
   double per_unit_y = 0;
   bool unit_named = false;            // the file gives the resolution per inch or centimetre
   double microscope_micrometres = 0;  // 0: none
+  bool is_oblong_by_microscope = false;
 };
 
 // Micrometres per pixel, or 0 if the hints do not give a scale.
 double micrometres_per_pixel(const ScaleHints& hints);
+// Whether they give none only because the two directions differ.
+bool has_oblong_pixels(ScaleHints hints);
 
 }  // namespace frag

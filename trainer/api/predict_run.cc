@@ -301,6 +301,7 @@ void PredictRun::finish_for_study() {
   const Transcript held(Transcript::Mode::holds_back);
   remarks_.tell();
   measured_.warnings = held.texts(Event::Kind::warning);
+  measured_.notes = held.texts(Event::Kind::note);
   finish_result(measured_);
 }
 

@@ -217,6 +217,7 @@ PageInfo ImageFile::info(std::uint32_t page, const PickedChannels& picked) const
   PageInfo info = file_->info(page);
   check_picked(picked, info.channels, channel_names(info));
   if (!picked.empty()) info.channels = channels_of_picked(picked);
+  if (info.micrometres_per_pixel > 0) info.has_oblong_pixels = false;  // by a later image of OME
   if (info.is_turned && info.unlike_imagej == nullptr)
     info.unlike_imagej = "the image is turned by its orientation tag, which ImageJ ignores";
   return info;

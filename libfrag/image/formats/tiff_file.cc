@@ -134,7 +134,9 @@ class TiffFile final : public PagedFile {
     ScaleHints hints = base.scale;
     if (hints.description.empty()) hints.description = description_;
     hints.microscope_micrometres = notes.micrometres_per_pixel;
+    hints.is_oblong_by_microscope = notes.is_oblong;
     page.info.micrometres_per_pixel = micrometres_per_pixel(hints);
+    page.info.has_oblong_pixels = has_oblong_pixels(hints);
     page.info.is_turned = !Orientation(base.orientation).upright();
     if (!page.info.is_turned) page.info.data_bar = notes.data_bar;
     return page;

@@ -117,7 +117,7 @@ void drop_undeclared_alpha(const VipsInput& input, std::uint32_t page, SampleKin
   if (kind.colours == 1) kind.colours = 0;
 }
 
-double scale_of(const VImage& image, const std::string& first_description) {
+ScaleHints scale_of(const VImage& image, const std::string& first_description) {
   ScaleHints hints;
   hints.slide_micrometres = number_or_zero(image, "openslide.mpp-x");
   hints.description = text_or_empty(image, VIPS_META_IMAGEDESCRIPTION);
@@ -125,7 +125,7 @@ double scale_of(const VImage& image, const std::string& first_description) {
   hints.per_unit_x = image.xres();
   hints.per_unit_y = image.yres();
   hints.unit_named = image.get_typeof(VIPS_META_RESOLUTION_UNIT) != 0;
-  return micrometres_per_pixel(hints);
+  return hints;
 }
 
 // The offset that OpenSlide states in `field`, or 0 if it is not within `edge` pixels.
@@ -239,7 +239,9 @@ VipsPage describe_page(const VipsInput& input, std::uint32_t page, const VipsPag
   if (info.channels == 0 || described.may_have_dye)
     info.names.resize(static_cast<std::size_t>(described.kind.samples));
   info.bits = described.kind.wide ? 16 : 8;
-  info.micrometres_per_pixel = scale_of(base, pages.description);
+  const ScaleHints scale = scale_of(base, pages.description);
+  info.micrometres_per_pixel = micrometres_per_pixel(scale);
+  info.has_oblong_pixels = has_oblong_pixels(scale);
   info.by_region = picture.by_region && input.format->vips.by_region;
   if (input.decoder >= Decoder::v3) {
     info.origin_x = origin_of(base, "openslide.bounds-x", base.width());

@@ -194,6 +194,9 @@ class FileExaminer {
     } else if (page.unlike_imagej != nullptr) {
       remark_on_source(Remark::unlike_imagej, page.unlike_imagej);
     }
+    if (page.has_oblong_pixels)
+      remark_on_source(Remark::unlike_imagej,
+                       "the pixels are not square, so the size that the file states is not used");
     if (may_keep_data_bar(page, entry, settings_.recipe)) remark(Remark::unstated_bar, 1);
     const std::int64_t bar = page.data_bar * page.levels[row.level].height / page.height;
     if (is_v3 && !entry.box && bar > settings_.recipe.crop.bottom) {

@@ -259,12 +259,26 @@ InputFacts facts_of_image(const Recipe& recipe, double pixel_size) {
 Picture cut_page(const ImageFile& file, LabelledFile entry, std::uint32_t page, Recipe recipe,
                  const PictureRules& rules) {
   constexpr double kSameSize = 0.01;
-  const bool is_typed = rules.pixel_size > 0 || rules.default_pixel_size > 0;
-  const double stated = entry.micrometres_per_pixel > 0 || !is_typed
-                            ? entry.micrometres_per_pixel
-                            : file.info(page, recipe.picked).micrometres_per_pixel;
-  if (stated <= 0) entry.micrometres_per_pixel = rules.default_pixel_size;
+  const PageInfo info = file.info(page, recipe.picked);
+  const double stated =
+      entry.micrometres_per_pixel > 0 ? entry.micrometres_per_pixel : info.micrometres_per_pixel;
+  if (stated <= 0 && !info.has_oblong_pixels)
+    entry.micrometres_per_pixel = rules.default_pixel_size;
+  const bool has_size = stated > 0 || rules.pixel_size > 0;
+  const Notice oblong("oblong_pixels",
+                      std::string("the file states pixels that are not square, ") +
+                          (has_size ? "but they are measured as squares"
+                                    : "so it has no lengths and no areas in \u00b5m\u00b2"),
+                      {"resample the image to square pixels, as with Image > Scale in ImageJ"});
+  if (info.has_oblong_pixels && !has_size && recipe.micrometres_per_pixel > 0)
+    throw Error(Errc::bad_input, oblong);
   Picture picture = PageCutter(file, std::move(entry), page, rules).run(std::move(recipe));
+  if (info.has_oblong_pixels) {
+    std::erase_if(picture.remarks,
+                  [](const PictureRemark& one) { return one.notice.kind == "no_pixel_size"; });
+    picture.remarks.push_back({oblong, true});
+    picture.has_oblong_pixels = !has_size;
+  }
   picture.page = page;
   picture.all_pages = file.pages();
   if (rules.pixel_size > 0 && stated > 0 && std::abs(rules.pixel_size / stated - 1) > kSameSize) {

@@ -84,7 +84,8 @@ MeasuredImage measured_image_of(const Picture& picture) {
           .width = picture.tiling.width(),
           .height = picture.tiling.height(),
           .place = place,
-          .marks = std::string(trimmed(picture.marks))};
+          .marks = std::string(trimmed(picture.marks)),
+          .has_oblong_pixels = picture.has_oblong_pixels};
 }
 
 Json to_json(const MeasuredImage& image) {
@@ -99,6 +100,7 @@ Json to_json(const MeasuredImage& image) {
             {"pixel_size", place.micrometres_per_pixel},
             {"pixels", image.pixels}};
   if (!image.marks.empty()) json["marks"] = image.marks;
+  if (image.has_oblong_pixels) json["oblong_pixels"] = true;
   if (image.unfamiliar) json["unfamiliar"] = *image.unfamiliar;
   return json;
 }
@@ -116,6 +118,7 @@ MeasuredImage measured_image_from_json(const Json& json, const std::string& what
   const auto [x, y, across, down] = json_get<std::array<double, 4>>(json, "place", what);
   image.place = {x, y, across, down, json_get<double>(json, "pixel_size", what)};
   if (json.contains("marks")) get("marks", image.marks);
+  if (json.contains("oblong_pixels")) get("oblong_pixels", image.has_oblong_pixels);
   if (json.contains("unfamiliar")) get("unfamiliar", image.unfamiliar.emplace());
   return image;
 }
@@ -172,6 +175,7 @@ void finish_result(const MeasuredResult& result) {
                {"options", result.options},
                {"methods", result.methods},
                {"warnings", result.warnings},
+               {"notes", result.notes},
                {"shrink", result.shrink},
                {"colours", Json::array()},
                {"images", Json::array()}});
@@ -218,6 +222,7 @@ MeasuredResult read_result(const fs::path& folder) {
   get("options", result.options);
   get("methods", result.methods);
   get("warnings", result.warnings);
+  if (json.contains("notes")) get("notes", result.notes);
   get("shrink", result.shrink);
   if (json.contains("withdrawn")) get("withdrawn", result.withdrawn);
   for (const auto& [red, green, blue] :

@@ -29,6 +29,7 @@ struct MeasuredImage {
   Footprint place{};
   std::vector<double> pixels{};  // by class; empty without area fractions
   std::string marks{};           // as in Picture, or of all images of a group; empty from 0.6.0
+  bool has_oblong_pixels = false;
 };
 
 struct MeasuredResult {
@@ -37,11 +38,11 @@ struct MeasuredResult {
   std::string unit{};   // as Model::unit()
   std::vector<std::string> classes{}, leave_out{};
   std::vector<Colour> colours{};
-  Json verdict{};                       // as the card has it
-  Json options{};                       // those that change the answers
-  std::vector<std::string> methods{};   // a paragraph on the model, and then its references
-  std::vector<std::string> warnings{};  // on single images
-  std::int64_t shrink = 1;              // how much coarser than a map's pixels the model looks
+  Json verdict{};                      // as the card has it
+  Json options{};                      // those that change the answers
+  std::vector<std::string> methods{};  // a paragraph on the model, and then its references
+  std::vector<std::string> warnings{}, notes{};  // on single images
+  std::int64_t shrink = 1;  // how much coarser than a map's pixels the model looks
   std::vector<MeasuredImage> images{};
   std::size_t withdrawn = 0;            // images that it lacks for that reason
   std::vector<SkippedImage> ignored{};  // files that were not taken for images; only written

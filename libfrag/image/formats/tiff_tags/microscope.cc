@@ -58,8 +58,9 @@ std::string_view from_section(std::string_view text, std::string_view heading) {
   return at == std::string_view::npos ? text : text.substr(at);
 }
 
-double if_square(double across, double down) {
-  return down <= 0 || std::abs(across - down) <= 0.01 * across ? across : 0;
+MicroscopeNotes with_edges(double across, double down, std::int64_t data_bar, double factor = 1) {
+  const bool is_square = down <= 0 || std::abs(across - down) <= 0.01 * across;
+  return {is_square ? across * factor * kMetre : 0, data_bar, !is_square && across > 0};
 }
 
 std::int64_t bar_within(double rows, const PictureSize& size) {
@@ -71,8 +72,8 @@ MicroscopeNotes from_fei(std::string_view text, const PictureSize& size) {
   const double columns = number_after(image, "ResolutionX=");
   // Another program cropped or scaled the image, and kept the tag.
   if (columns > 0 && columns != size.width) return {};
-  return {kMetre * if_square(number_after(scan, "PixelWidth="), number_after(scan, "PixelHeight=")),
-          bar_within(size.height - number_after(image, "ResolutionY="), size)};
+  return with_edges(number_after(scan, "PixelWidth="), number_after(scan, "PixelHeight="),
+                    bar_within(size.height - number_after(image, "ResolutionY="), size));
 }
 
 MicroscopeNotes from_zeiss(std::string_view text, const PictureSize& size) {
@@ -84,8 +85,8 @@ MicroscopeNotes from_zeiss(std::string_view text, const PictureSize& size) {
 }
 
 MicroscopeNotes from_tescan(std::string_view text, const PictureSize& size) {
-  return {kMetre * if_square(number_after(text, "PixelSizeX="), number_after(text, "PixelSizeY=")),
-          bar_within(number_after(text, "ImageStripSize="), size)};
+  return with_edges(number_after(text, "PixelSizeX="), number_after(text, "PixelSizeY="),
+                    bar_within(number_after(text, "ImageStripSize="), size));
 }
 
 // The comment of Windows, in UTF-16. Its PixelSize is in nanometres.
@@ -118,9 +119,8 @@ MicroscopeNotes from_sis(const TiffTags& tags, const TiffTag& tag) {
     if (sis_number(head, 60 + 8 * i, 2) != 1) continue;
     const std::string scale = tags.value({.at = sis_number(head, 64 + 8 * i, 4), .bytes = 28});
     const auto power = static_cast<std::int16_t>(sis_number(scale, 10, 2));
-    const double factor = if_square(std::bit_cast<double>(sis_number(scale, 12, 8)),
-                                    std::bit_cast<double>(sis_number(scale, 20, 8)));
-    return {factor * std::pow(10.0, power) * kMetre};
+    return with_edges(std::bit_cast<double>(sis_number(scale, 12, 8)),
+                      std::bit_cast<double>(sis_number(scale, 20, 8)), 0, std::pow(10.0, power));
   }
   return {};
 }
@@ -163,7 +163,7 @@ MicroscopeNotes read_microscope(const TiffTags& tags, const std::vector<TiffTag>
     MicroscopeNotes notes = from_vendor_tag(tags, *tag, size);
     if (!std::isfinite(notes.micrometres_per_pixel) || notes.micrometres_per_pixel < 0)
       notes.micrometres_per_pixel = 0;
-    if (notes.micrometres_per_pixel > 0 || notes.data_bar > 0) return notes;
+    if (notes.micrometres_per_pixel > 0 || notes.data_bar > 0 || notes.is_oblong) return notes;
   }
   return {};
 }

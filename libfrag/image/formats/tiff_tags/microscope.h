@@ -16,6 +16,7 @@ inline constexpr std::uint64_t kOlympusSisTag = 33560;
 struct MicroscopeNotes {
   double micrometres_per_pixel = 0;  // 0: unknown, or not equal in both directions
   std::int64_t data_bar = 0;         // rows at the bottom, fewer than the image has; -1: not stated
+  bool is_oblong = false;            // the directions differ
 };
 
 // Reads the first 16 MiB of each tag, and at most 256 records of Olympus SIS. Never fails: what

@@ -120,6 +120,8 @@ class OmeReader {
     for (const xml_node& pixels : children_of(element, "Pixels")) {
       image.channels = channels_of(pixels, samples_);
       image.micrometres_per_pixel = scale_of_pixels(pixels);
+      image.is_oblong = image.micrometres_per_pixel == 0 &&
+                        length_of(pixels, "PhysicalSizeX", "PhysicalSizeXUnit") > 0;
       add_planes(pixels, image);
     }
     return image;

@@ -26,6 +26,7 @@ struct OmeImage {
   std::vector<std::string> channels;  // their names, which may be empty
   std::vector<OmePlane> planes;       // those in this file
   double micrometres_per_pixel = 0;   // 0: unknown, or not equal in both directions
+  bool is_oblong = false;             // the latter
 };
 
 // The images that `description` lists, or none if it is not OME-XML. `directories` is the number of
