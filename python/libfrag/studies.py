@@ -53,6 +53,14 @@ def study(
     seed: int | None = None,
     margin: float | None = None,
     title: str | None = None,
+    factor: str | Sequence[str] = (),
+    within: str | None = None,
+    order: str | Sequence[str] = (),
+    rename: Mapping[str, str] | None = None,
+    report: str | Sequence[str] = (),
+    axis: str | None = None,
+    show_images: bool = False,
+    unweighted: bool = False,
     on_event: Listener | None = None,
 ) -> Study:
     """Compares specimens and conditions, and writes tables, plots and a report into `output`.
@@ -66,8 +74,13 @@ def study(
         "output": output, "specimen": specimen, "condition": condition, "table": table,
         "columns": columns, "reference": reference, "paired": paired, "min_diameter": min_diameter,
         "points": points, "seed": seed, "margin": margin, "title": title,
+        "within": within, "axis": axis, "show_images": show_images, "unweighted": unweighted,
     })  # fmt: skip
-    for option, names in ("exclude", exclude), ("leave-out", leave_out):
+    repeated = {
+        "exclude": exclude, "leave-out": leave_out, "factor": factor, "order": order,
+        "rename": [f"{old}={new}" for old, new in (rename or {}).items()], "report": report,
+    }  # fmt: skip
+    for option, names in repeated.items():
         words += [f"--{option}={name}" for name in ([names] if isinstance(names, str) else names)]
     folders = [results] if isinstance(results, (str, os.PathLike)) else results
     said = _fragtrain.run("study", [*words, *map(os.path.abspath, folders)], on_event)
@@ -75,5 +88,7 @@ def study(
         for key, prefix in ("values", ""), ("uncorrected", "uncorrected_"):
             for measure, value in zip(said["measures"], row.pop(key, ()), strict=False):
                 row[prefix + measure["column"]] = value
+        for key in "count", "count_at_edge":
+            row.update({f"{key}_{name}": count for name, count in row.pop(key, {}).items()})
     known = {key: value for key, value in said.items() if key in Study.__dataclass_fields__}
     return Study(pathlib.Path(output).absolute(), **known)

@@ -114,6 +114,8 @@ if(FRAG_TRAINER)
   if(FRAG_PYTHON_PACKAGE)
     frag_script_test("a study agrees with SciPy and scikit-image" PRELOADED
       SCRIPT fragtrain/study_test.py)
+    frag_script_test("a study is right for factors, drop-outs, doses and overviews" PRELOADED
+      SCRIPT fragtrain/experiments_test.py)
     frag_script_test("every command finds the specimens of a design" PRELOADED
       SCRIPT fragtrain/designs_test.py)
     frag_document_test(python.md docs/scientists/python.md PRELOADED)

@@ -50,6 +50,12 @@ void add_study(cli::Command& program) {
       .value_name("TEXT")
       .default_text("the folder above, if folders are the specimens");
   command
+      .option("--factor", given->factors,
+              "One of up to two factors, instead of --condition: a column of the table, the title "
+              "of a level of folders, or TITLE=EXPRESSION")
+      .value_name("TITLE")
+      .one_value_each();
+  command
       .option("--table", given->table,
               "Table with two or three of the columns image, specimen and condition")
       .value_name("FILE");
@@ -61,9 +67,33 @@ void add_study(cli::Command& program) {
       .value_name("NAME")
       .default_text("each with each");
   command.flag("--paired", given->paired,
-               "Compare within specimens, which are the same in all conditions");
-  command.option("--exclude", given->exclude, "Image to leave out; may be repeated")
-      .value_name("IMAGE")
+               "Compare within specimens, which have one name in all their conditions");
+  command.option("--within", given->within, "The same, but only among the levels of this factor")
+      .value_name("TITLE");
+  command
+      .option("--order", given->order,
+              "Condition or level that stands next in tables and plots; may be repeated")
+      .value_name("NAME")
+      .one_value_each()
+      .default_text("the reference, and then by number or name");
+  command
+      .option("--rename", given->rename,
+              "New name of a condition, level or factor; may be repeated")
+      .value_name("OLD=NEW")
+      .one_value_each();
+  command
+      .option("--report", given->report,
+              "Measurement for the plot, the warnings and the Methods, as in share:pore, d50 or "
+              "pore; may be repeated")
+      .value_name("MEASURE:CLASS")
+      .one_value_each()
+      .default_text("all");
+  command.option("--axis", given->axis, "Plot conditions that are numbers on such an axis")
+      .choices({"linear", "log"})
+      .default_text("side by side");
+  command.flag("--show-images", given->show_images, "Plot each image faintly behind its specimen");
+  command.option("--exclude", given->exclude, "Image or specimen to leave out; may be repeated")
+      .value_name("NAME")
       .one_value_each();
   command
       .option("--leave-out", given->leave_out,
@@ -78,6 +108,8 @@ void add_study(cli::Command& program) {
       .value_name("SIZE")
       .range(1e-6, 1e6)
       .default_text("that of 10 pixels");
+  command.flag("--unweighted", given->unweighted,
+               "Count each whole region once, for fields that were centred on their objects");
   command
       .option("--points", given->points,
               "Draw a point count of this many points in all, to correct the area fractions; named "
@@ -96,8 +128,8 @@ void add_study(cli::Command& program) {
       .default_text("its folder");
   command.option("--title", given->title, "Title of the report").value_name("TEXT");
   command.flag("--json", given->json, "Print JSON");
-  command.main_options(
-      {"--output", "--specimen", "--condition", "--table", "--reference", "--points"});
+  command.main_options({"--output", "--specimen", "--condition", "--factor", "--table",
+                        "--reference", "--paired", "--report", "--points"});
   set_action(command, [given] { print_study(*given); });
 }
 

@@ -31,6 +31,11 @@ class Drawing {
     content_ += ">" + html_text(words) + "</text>";
   }
 
+  // Of a panel.
+  void letter(double x, double y, const std::string& letter) {
+    content_ += "<text" + at(x, y) + R"( font-size="16" font-weight="bold">)" + letter + "</text>";
+  }
+
   // `points` as point() gives them.
   void line(const std::vector<std::string>& points, const std::string& style) {
     content_ += "<path d=\"M" + join(points, "L") + "\" " + style + "/>";

@@ -2,6 +2,7 @@
 #include "trainer/study/assignment.h"
 
 #include <algorithm>
+#include <list>
 #include <map>
 #include <optional>
 #include <set>
@@ -13,7 +14,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/ingest/cut/group_rule.h"
-#include "libfrag/ingest/table/given_labels.h"
+#include "libfrag/ingest/survey/survey_terms.h"
 #include "libfrag/ingest/update/old_sources.h"
 #include "libfrag/labels/image_table.h"
 #include "libfrag/labels/scan_notes.h"
@@ -35,16 +36,33 @@ std::string expression_of_folders(std::size_t count, std::size_t below) {
   return kOfAnswer + ("[^/]+" + times(count - 1) + ")" + times(below) + "/[^/]*$");
 }
 
+// One of --factor. Without an expression, it is a column of the table, or else a folder.
+struct StatedFactor {
+  explicit StatedFactor(const std::string& text)
+      : title(text.substr(0, text.find('='))),
+        rule(text.substr(std::min(text.size(), title.size() + 1))) {}
+
+  std::string title;
+  GroupRule rule;
+};
+
 class Assignment {
  public:
   Assignment(const std::vector<StudyImage>& images, const StudyOptions& options)
       : options_(options), of_specimen_(options.specimen), of_condition_(options.condition) {
+    std::vector<const GroupRule*> rules{&of_specimen_, &of_condition_};
+    std::vector<std::string> plain;
+    for (const StatedFactor& factor : factors_) {
+      rules.push_back(&factor.rule);
+      if (!factor.rule.is_given()) plain.push_back(factor.title);
+    }
+    check_factors();
     std::set<std::string> files;
     for (const StudyImage& image : images) {
       files.insert(file_of(image));
       if (!image.left_out.empty()) continue;
       levels_ = std::max(levels_, folders_of(image).size());
-      for (const GroupRule* rule : {&of_specimen_, &of_condition_}) {
+      for (const GroupRule* rule : rules) {
         if (rule->group_if_any(image.name)) fits_names_.emplace(rule, image.result);
       }
     }
@@ -52,7 +70,9 @@ class Assignment {
                    "there is no table");
     if (!options.table.empty()) {
       require_design(files);
-      table_.emplace(options, std::vector(files.begin(), files.end()));
+      table_.emplace(options, plain, std::vector(files.begin(), files.end()));
+    } else {
+      folders_of_factors_ = plain.size();
     }
     const bool lists_specimens = table_ && table_->has_specimens(),
                lists_conditions = table_ && table_->has_conditions();
@@ -63,25 +83,41 @@ class Assignment {
                   "out the expression");
     const bool is_stated = lists_specimens || of_specimen_.is_given();
     knows_specimens_ = is_stated || levels_ > 0;
-    levels_ = is_stated ? 0
-                        : std::min<std::size_t>(
-                              levels_, lists_conditions || of_condition_.is_given() ? 1 : 2);
+    levels_ = is_stated
+                  ? 0
+                  : std::min<std::size_t>(
+                        levels_,
+                        lists_conditions || of_condition_.is_given() || !factors_.empty() ? 1 : 2);
     require_fit(of_specimen_, "--specimen", images);
     require_fit(of_condition_, "--condition", images);
+    for (const StatedFactor& factor : factors_) require_fit(factor.rule, "--factor", images);
   }
 
   void assign(StudyImage& image) {
     const std::vector<std::string> folders = folders_of(image);
-    if (folders.size() < levels_)
+    if (folders.size() < levels_ + folders_of_factors_)
       throw Error(
           Errc::bad_input,
           file_of(image) +
-              " lies in fewer folders than other images, so its specimen is unclear; give " +
-              rules());
+              (folders_of_factors_ > 0
+                   ? " lacks a folder for each factor and for its specimen; give " +
+                         spelled("--factor", "TITLE=EXPRESSION") + " or " + spelled("--table")
+                   : " lies in fewer folders than other images, so its specimen is unclear; give " +
+                         rules()));
     image.specimen = levels_ > 0 ? folders.back() : found_by(of_specimen_, image);
     image.condition = levels_ > 1 ? folders[folders.size() - 2] : found_by(of_condition_, image);
     if (image.specimen.empty() || image.condition.empty())
       throw Error(Errc::bad_input, "an expression finds nothing in " + in_quotes(image.name));
+    std::size_t next = folders.size() - levels_ - folders_of_factors_;
+    for (const StatedFactor& factor : factors_) {
+      const bool is_given = factor.rule.is_given();
+      image.levels.push_back(is_given ? found_by(factor.rule, image)
+                             : table_ ? ""
+                                      : folders[next++]);
+      if (is_given && image.levels.back().empty())
+        throw Error(Errc::bad_input, "an expression finds nothing in " + in_quotes(image.name));
+    }
+    if (!factors_.empty()) image.condition = join(image.levels, "/");
     const std::string file = file_of(image);
     if (table_) table_->assign(image, file);
     if (specimens_of_files_.try_emplace(file, image.specimen).first->second != image.specimen)
@@ -143,6 +179,16 @@ class Assignment {
     ask_or_warn(question);
   }
 
+  // More than two columns make one factor.
+  std::vector<std::string> titles() const {
+    std::vector<std::string> all;
+    all.reserve(factors_.size());
+    for (const StatedFactor& factor : factors_) all.push_back(factor.title);
+    if (all.empty() && table_) all = table_->titles_of_conditions();
+    if (all.size() > 2) return {join(all, "/")};
+    return all.empty() ? std::vector<std::string>{"Condition"} : all;
+  }
+
   void tell_assumptions() const {
     if (table_) table_->warn_of_unused();
     if (!divided_file_.empty())
@@ -156,14 +202,33 @@ class Assignment {
     } else if (levels_ > 0) {
       tell_note({"design_by_folders",
                  std::string("the folder of an image is taken as its specimen") +
-                     (levels_ > 1 ? ", and the folder above that as its condition" : ""),
+                     (levels_ > 1 ? ", and the folder above that as its condition"
+                      : folders_of_factors_ > 0
+                          ? ", and the folders above that as its " + join(titles(), " and ")
+                          : ""),
                  {"otherwise, give " + rules()}});
     }
   }
 
  private:
-  static std::string rules() {
-    return spelled("--specimen") + " and " + spelled("--condition") + ", or " + spelled("--table");
+  void check_factors() const {
+    if (factors_.empty()) return;
+    if (of_condition_.is_given())
+      throw Error(Errc::usage,
+                  "give either " + spelled("--condition") + " or " + spelled("--factor"));
+    const std::string &first = factors_.front().title, &last = factors_.back().title;
+    if (factors_.size() > 2 || first.empty() || last.empty() ||
+        (factors_.size() > 1 && first == last))
+      throw Error(Errc::usage,
+                  "a study has one or two factors, each with its own title; for more, join two of "
+                  "them in one column of " +
+                      spelled("--table"));
+  }
+
+  std::string rules() const {
+    return spelled("--specimen") + " and " +
+           (factors_.empty() ? spelled("--condition") : spelled("--factor", "TITLE=EXPRESSION")) +
+           ", or " + spelled("--table");
   }
 
   static std::vector<std::string> folders_of(const StudyImage& image) {
@@ -259,9 +324,11 @@ class Assignment {
 
   const StudyOptions& options_;
   const GroupRule of_specimen_, of_condition_;
+  const std::list<StatedFactor> factors_{options_.factors.begin(), options_.factors.end()};
+  std::size_t folders_of_factors_ = 0;
   std::set<std::pair<const GroupRule*, std::size_t>> fits_names_;  // with the number of a result
   std::optional<DesignTable> table_;
-  std::size_t levels_ = 0;  // of the folders above an image that name anything
+  std::size_t levels_ = 0;  // of the folders above an image that name its specimen and condition
   bool knows_specimens_ = false;
   std::map<std::string, std::string> specimens_of_files_;
   std::string divided_file_;
@@ -269,7 +336,8 @@ class Assignment {
 
 }  // namespace
 
-void assign_specimens(std::vector<StudyImage>& images, const StudyOptions& options) {
+std::vector<std::string> assign_specimens(std::vector<StudyImage>& images,
+                                          const StudyOptions& options) {
   Assignment assignment(images, options);
   for (StudyImage& image : images) {
     try {
@@ -283,6 +351,7 @@ void assign_specimens(std::vector<StudyImage>& images, const StudyOptions& optio
   }
   assignment.treat_namesakes(images);
   assignment.tell_assumptions();
+  return assignment.titles();
 }
 
 }  // namespace frag::trainer::studies

@@ -9,8 +9,9 @@
 
 namespace frag::trainer::studies {
 
-// Tells what it has assumed. Errc::bad_input for a measured image that fits no rule; a left-out one
-// keeps empty names.
-void assign_specimens(std::vector<StudyImage>& images, const StudyOptions& options);
+// Returns the titles of the factors, and tells what it has assumed. Errc::bad_input for a measured
+// image that fits no rule; a left-out one keeps empty names.
+std::vector<std::string> assign_specimens(std::vector<StudyImage>& images,
+                                          const StudyOptions& options);
 
 }  // namespace frag::trainer::studies

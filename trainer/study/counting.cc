@@ -15,8 +15,10 @@
 #include "libfrag/base/text.h"
 #include "libfrag/labels/tables/named_rows.h"
 #include "libfrag/labels/tables/table_cells.h"
+#include "trainer/evaluation/metrics/shares.h"
 #include "trainer/evaluation/point_count/point_table.h"
 #include "trainer/model/predict/point_sheet.h"
+#include "trainer/study/correction.h"
 
 namespace frag::trainer::studies {
 
@@ -89,6 +91,7 @@ class StudyCounting {
                             });
     if (study_.count.corrects) {
       for (Condition& condition : study_.conditions) correct(condition);
+      warn_of_few_points();
     } else if (!named_.points.empty()) {
       tell_warning({"unfinished_count",
                     "no area fraction is corrected, since the count has not reached " +
@@ -240,45 +243,103 @@ class StudyCounting {
       counted.back().mapped.resize(named_.classes.size());  // with "other"
     }
     if (counted.empty()) return;
-    const std::vector<SpecimenValues> by_class = corrected_by_points(counted, study_.counted());
+    const std::vector<SpecimenValues> by_class = corrected_by_points(counted, counted_);
     for (std::size_t m = 0; m < study_.measures.size() && !study_.measures[m].size; ++m) {
       SpecimenValues& own = condition.values[m] = by_class[study_.measures[m].number];
       for (std::ptrdiff_t i = 0; i < std::ssize(condition.specimens); ++i) {
-        if (condition.specimens.begin()[i].images == 0)
-          own.values.insert(own.values.begin() + i, NAN);
+        if (condition.specimens.begin()[i].images > 0) continue;
+        for (std::vector<double>* list : {&own.values, &own.unpooled})
+          list->insert(list->begin() + i, NAN);
       }
     }
   }
 
-  // The count's own uncertainty falls with the root of its points. Before it, the share of wrong
-  // pixels in the model's test is the variance of a point.
-  void advise() {
-    constexpr double kLargestVariance = 0.25, kWithoutMistakes = 3.7, kRoundedTo = 50;
-    const Json& verdict = study_.model().verdict;
-    const bool is_tested = json_get_or(verdict, "complete_images", 0, "the verdict") > 0;
-    const double variance = std::min(
-        kLargestVariance, is_tested ? 1 - json_get<double>(verdict, "accuracy", "the verdict") : 1);
+  // The points that each specimen of the condition needs for one area fraction. The count's own
+  // uncertainty falls with the root of its points. Before it, the share of wrong pixels in the
+  // model's test is the variance of a point. A count without any model is the limit.
+  double points_for(const Condition& condition, const SpecimenValues& shares) const {
+    constexpr double kWithoutMistakes = 3.7;
     const double margin = study_.options.margin / 100;
-    double each = 1;  // points per specimen
-    for (const Condition& condition : study_.conditions) {
-      double specimens = 0, fewest = HUGE_VAL, half = 0;
-      for (const Specimen& one : condition.specimens) {
-        if (one.images == 0) continue;
-        ++specimens;
-        fewest = std::min(fewest, static_cast<double>(one.points.size()));
-      }
-      if (specimens == 0) continue;
-      for (const SpecimenValues& one : condition.values)
-        half = std::max(half, (one.sampling.low + one.sampling.high) / 2);
-      each = std::max({each, kWithoutMistakes / margin / specimens,
-                       study_.count.corrects ? fewest * std::pow(half / margin, 2)
-                                             : variance * std::pow(2 / margin, 2) / specimens});
+    double specimens = 0, fewest = HUGE_VAL, counted = 0;
+    for (const Specimen& one : condition.specimens) {
+      if (one.images == 0) continue;
+      ++specimens;
+      fewest = std::min(fewest, static_cast<double>(one.points.size()));
+      const std::vector<double> all = CountedClasses().shares_of(one.areas);
+      for (std::size_t c = 0; c < all.size(); ++c) counted += counted_.has(c) ? all[c] : 0;
     }
-    study_.count.needed = static_cast<std::size_t>(
-        kRoundedTo * std::ceil(each * static_cast<double>(specimens_.size()) / kRoundedTo));
+    const double share = mean_of_specimens(shares).value;
+    if (std::isnan(share) || counted == 0) return 0;
+    const Json& verdict = study_.model().verdict;
+    const bool is_tested = json_get_or(verdict, "complete_images", 0, "the verdict") > 0 &&
+                           verdict.value("grade", "") != "unknown";
+    const double wrong = is_tested ? 1 - json_get<double>(verdict, "accuracy", "the verdict") : 1;
+    const double half = (shares.sampling.low + shares.sampling.high) / 2;
+    const double of_variance = std::pow(kNormalQuantile / margin, 2) / counted;
+    return std::max(kWithoutMistakes / margin / counted,
+                    std::min(share * (1 - share) * of_variance,
+                             study_.count.corrects ? fewest * std::pow(half / margin, 2)
+                                                   : wrong * of_variance));
+  }
+
+  void advise() {
+    constexpr std::size_t kRoundedTo = 10, kFirstOfCondition = 150;
+    double each = 1;
+    for (const Condition& condition : study_.conditions) {
+      for (std::size_t m = 0; m < study_.measures.size(); ++m) {
+        if (is_counted(m)) each = std::max(each, points_for(condition, condition.values[m]));
+      }
+    }
+    StudyCount& count = study_.count;
+    const auto all = static_cast<std::size_t>(
+        std::llround(each * static_cast<double>(specimens_.size()) / kRoundedTo));
+    count.needed = std::max(kRoundedTo * all, specimens_.size());
+    const std::size_t first =
+        std::max(kFirstOfCondition * study_.conditions.size(), specimens_.size());
+    count.next = 2 * count.named < first ? std::min(first, count.needed) : count.needed;
+  }
+
+  bool is_counted(std::size_t m) const {
+    const auto is_reported_share = [](const StudyMeasure& one) {
+      return one.is_reported && !one.size;
+    };
+    return !study_.measures[m].size && (study_.measures[m].is_reported ||
+                                        std::ranges::none_of(study_.measures, is_reported_share));
+  }
+
+  // A class of which the maps have almost nothing loses little without points.
+  void warn_of_few_points() const {
+    const double margin = study_.options.margin / 100;
+    for (const Condition& condition : study_.conditions) {
+      for (std::size_t m = 0; m < study_.measures.size(); ++m) {
+        if (!is_counted(m)) continue;
+        const std::size_t number = study_.measures[m].number;
+        std::size_t hits = 0;
+        double most = 0;
+        for (const Specimen& one : condition.specimens) {
+          hits += static_cast<std::size_t>(std::ranges::count_if(
+              one.points,
+              [&](const CountedPoint& point) { return point.named && point.predicted == number; }));
+          most = std::fmax(most, one.mapped[m]);
+        }
+        const Interval& reach = condition.values[m].sampling;
+        if (reach.low + reach.high <= 4 * margin &&
+            (static_cast<double>(hits) >= kLeastPointsOfClass || most < margin))
+          continue;
+        return tell_warning(
+            {"few_points",
+             "the points are too few to correct the area fractions well: in " +
+                 in_quotes(condition.name) + ", " + format_count(hits) +
+                 " of them lie in the mapped " + in_quotes(study_.model().classes[number]) +
+                 ", whose mean they leave uncertain by \u00b1" +
+                 format_fixed(50 * (reach.low + reach.high), 1) + " percentage points",
+             {"draw more with {}", {{"points"}}}});
+      }
+    }
   }
 
   Study& study_;
+  const CountedClasses counted_ = study_.counted();
   const std::filesystem::path table_ = study_.options.folder / kStudyPoints;
   std::vector<Specimen*> specimens_;  // those with a measured image
   PointRecord record_;

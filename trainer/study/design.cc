@@ -2,7 +2,6 @@
 #include "trainer/study/design.h"
 
 #include <algorithm>
-#include <cstring>
 #include <map>
 #include <set>
 
@@ -11,21 +10,15 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/user_record.h"
+#include "trainer/data/input_match.h"
 #include "trainer/evaluation/verdict/findings.h"
 #include "trainer/study/assignment.h"
+#include "trainer/study/comparing.h"
+#include "trainer/study/factors.h"
 
 namespace frag::trainer::studies {
 
 namespace {
-
-constexpr std::size_t kMostConditions = 24;
-
-// "2 h" comes before "10 h".
-struct NaturalOrder {
-  bool operator()(const std::string& a, const std::string& b) const {
-    return ::strverscmp(a.c_str(), b.c_str()) < 0;
-  }
-};
 
 void name_results(StudyOptions& options) {
   const auto are_unique = [&] {
@@ -73,6 +66,7 @@ void join_results(Study& study) {
                                             count_of(one.withdrawn, "image") +
                                             " through a withdrawal"});
     for (const std::string& warning : one.warnings) tell_warning(options.names[i] + ": " + warning);
+    for (const std::string& note : one.notes) tell_note(options.names[i] + ": " + note);
   }
   if (options.leave_out.empty()) options.leave_out = first.leave_out;
   study.counted();  // refuses an unknown class
@@ -84,24 +78,56 @@ std::vector<StudyImage> images_of_results(Study& study) {
     for (MeasuredImage& image : std::exchange(study.results[i].images, {}))
       images.push_back({std::move(image), i});
   }
-  for (const std::string& name : study.options.exclude) {
-    const auto has_full_name = [&](const StudyImage& one) {
-      return name == study.options.names[one.result] + "/" + one.name;
-    };
-    const bool is_full = std::ranges::any_of(images, has_full_name);
-    const auto is_meant = [&](const StudyImage& one) {
-      return is_full ? has_full_name(one) : name == one.name;
-    };
-    if (const auto count = std::ranges::count_if(images, is_meant); count != 1)
-      throw Error(Errc::usage, spelled("--exclude") + ": " + std::to_string(count) +
-                                   " images are named " + in_quotes(name) +
-                                   "; write it as in the table of images, or as RESULT/IMAGE");
-    std::ranges::find_if(images, is_meant)->left_out = "excluded from this study";
-  }
   if (std::ranges::none_of(images, [](const StudyImage& one) { return one.left_out.empty(); }))
     throw Error(Errc::bad_input,
                 "these results have no measured image; see what their predictions have left out");
   return images;
+}
+
+// False if no image has that name.
+bool exclude_image(std::vector<StudyImage>& images, const std::string& name,
+                   const StudyOptions& options) {
+  const auto has_full_name = [&](const StudyImage& one) {
+    return name == options.names[one.result] + "/" + one.name;
+  };
+  const bool is_full = std::ranges::any_of(images, has_full_name);
+  const auto is_meant = [&](const StudyImage& one) {
+    return is_full ? has_full_name(one) : name == one.name;
+  };
+  const auto count = std::ranges::count_if(images, is_meant);
+  if (count > 1)
+    throw Error(Errc::usage, spelled("--exclude") + ": " + std::to_string(count) +
+                                 " images are named " + in_quotes(name) +
+                                 "; write it as RESULT/IMAGE");
+  if (count == 1) std::ranges::find_if(images, is_meant)->left_out = kExcluded;
+  return count == 1;
+}
+
+// Its name alone will do if no other specimen has it.
+void exclude_specimen(std::vector<StudyImage>& images, const std::string& name,
+                      const Study& study) {
+  const StudyOptions& options = study.options;
+  const bool is_nested = !options.within.empty() && study.factors.size() > 1;
+  const std::size_t other = options.within == study.factors[0].title ? 1 : 0;
+  std::set<std::string> found;
+  for (StudyImage& one : images) {
+    if (one.specimen.empty()) continue;
+    const std::string full = one.condition + "/" + one.specimen;
+    const std::string identity = is_nested        ? one.levels[other] + "/" + one.specimen
+                                 : options.paired ? one.specimen
+                                                  : full;
+    if (name != one.specimen && name != full && name != identity) continue;
+    found.insert(identity);
+    one.left_out = kExcluded;
+  }
+  if (found.empty())
+    throw Error(Errc::usage,
+                spelled("--exclude") + ": no image or specimen is named " + in_quotes(name) +
+                    "; write it as in the tables, or as RESULT/IMAGE or CONDITION/SPECIMEN");
+  if (found.size() > 1)
+    throw Error(Errc::usage, spelled("--exclude") + ": several conditions have a specimen " +
+                                 in_quotes(name) + "; say which, as in " +
+                                 in_quotes(*found.begin()));
 }
 
 // An image that counts through its copy is not left out, and two excluded copies are one image.
@@ -156,38 +182,6 @@ void drop_repeated(std::vector<StudyImage>& images) {
   images.assign(kept.rbegin(), kept.rend());
 }
 
-void sort_into_conditions(Study& study, std::vector<StudyImage> images) {
-  std::map<std::string, std::map<std::string, Specimen, NaturalOrder>, NaturalOrder> sorted;
-  for (StudyImage& image : images)
-    sorted[image.condition][image.specimen].members.push_back(std::move(image));
-  std::vector<std::string> names;
-  for (auto& [name, specimens] : sorted) {
-    Condition& condition = study.conditions.emplace_back();
-    condition.name = names.emplace_back(name);
-    for (auto& [own_name, specimen] : specimens) {
-      specimen.name = own_name;
-      for (const StudyImage& image : specimen.members) {
-        if (image.left_out.empty() && image.place.micrometres_per_pixel <= 0)
-          specimen.has_scale = false;
-        specimen.add(image);
-        condition.add(image);
-      }
-      condition.specimens.push_back(std::move(specimen));
-    }
-  }
-  if (names.size() > kMostConditions)
-    throw Error(Errc::usage, "a study has at most " + count_of(kMostConditions, "condition") +
-                                 ", but these are " + one_line(join(names, ", "), 100) +
-                                 "; check " + spelled("--condition") + ", or divide the study");
-  if (study.options.reference.empty()) return;
-  const auto reference =
-      std::ranges::find(study.conditions, normal_form(study.options.reference), &Condition::name);
-  if (reference == study.conditions.end())
-    throw Error(Errc::usage,
-                spelled("--reference") + ": " + is_none_of(study.options.reference, names));
-  std::rotate(study.conditions.begin(), reference, reference + 1);
-}
-
 template <class Named>
 void warn_of_spellings(const std::vector<Named>& all) {
   std::map<std::string, std::string> first;
@@ -200,14 +194,12 @@ void warn_of_spellings(const std::vector<Named>& all) {
 }
 
 void check_specimens(const Study& study) {
-  std::map<std::string, std::size_t> conditions_of;
   std::vector<std::string> scarce, joined;
   warn_of_spellings(study.conditions);
   for (const Condition& condition : study.conditions) {
     warn_of_spellings(condition.specimens);
     std::size_t measured = 0;
     for (const Specimen& one : condition.specimens) {
-      ++conditions_of[one.name];
       measured += one.images > 0 ? 1 : 0;
       if (one.members.front().result != one.members.back().result) joined.push_back(one.name);
     }
@@ -224,17 +216,46 @@ void check_specimens(const Study& study) {
          "these specimens have images in several results, which are pooled: " +
              one_line(join(joined, ", "), 200),
          {"if they only share their names, say which is which with {}", {{"table"}}}});
-  for (const auto& [name, count] : conditions_of) {
-    if (study.options.paired && count < study.conditions.size())
-      throw Error(Errc::bad_input, "the specimen " + in_quotes(name) +
-                                       " is not in every condition; add its images, or leave out " +
-                                       spelled("--paired"));
-    if (!study.options.paired && count > 1)
-      return tell_note({"maybe_paired",
-                        "specimens of one name, such as " + in_quotes(name) +
-                            ", count as different ones in each condition",
-                        {"if they are the same, give " + spelled("--paired")}});
+}
+
+void check_pairs(const Study& study) {
+  std::map<std::string, std::vector<const Condition*>> conditions_of;
+  for (const Condition& condition : study.conditions) {
+    const std::vector<std::string> names = study.identities(condition);
+    for (std::size_t i = 0; i < condition.specimens.size(); ++i)
+      conditions_of[names.empty() ? condition.specimens[i].name : names[i]].push_back(&condition);
   }
+  std::erase_if(conditions_of, [](const auto& one) { return one.second.size() < 2; });
+  const std::string pairing = spelled(study.factors.size() > 1 ? "--within" : "--paired");
+  if (!study.options.paired && !conditions_of.empty())
+    tell_note({"maybe_paired",
+               "specimens of one name, such as " + in_quotes(conditions_of.begin()->first) +
+                   ", count as different ones in each condition",
+               {"if they are the same, give " + pairing}});
+  if (study.options.paired && conditions_of.empty() && study.conditions.size() > 1)
+    throw Error(Errc::bad_input,
+                "no specimen is in two conditions; give it the same name in every condition, or "
+                "leave out " +
+                    spelled(study.within ? "--within" : "--paired"));
+  for (const auto& [name, own] : conditions_of) {
+    const auto differs = [&first = *own.front(), &last = *own.back()](std::size_t f) {
+      return first.levels[f] != last.levels[f];
+    };
+    if (study.options.paired && study.factors.size() > 1 && differs(0) && differs(1)) {
+      tell_warning({"namesakes",
+                    in_quotes(name) + " counts as one specimen in " + own.front()->name + " and " +
+                        own.back()->name,
+                    {"if only one factor varies within a specimen, name it with " + pairing}});
+      break;
+    }
+  }
+  if (const std::vector<std::string> missing = missing_specimens(study); !missing.empty())
+    tell_warning(
+        {"missing_specimens",
+         "these specimens have no measured image" +
+             std::string(study.options.paired ? ", so each comparison uses its complete pairs: "
+                                              : ": ") +
+             one_line(join(missing, ", "), 600)});
 }
 
 void compare_tallies(const Study& study, std::size_t ImageTally::*count, const std::string& words) {
@@ -256,17 +277,42 @@ void compare_tallies(const Study& study, std::size_t ImageTally::*count, const s
   }
 }
 
-// Enlarging an image to the model's scale gives it no finer details.
+// An overview outweighs the fields that it may well contain.
+void find_mixed_specimens(Study& study) {
+  constexpr double kOtherMagnification = 1.5;
+  std::vector<std::string> mixed;
+  for (Condition& condition : study.conditions) {
+    for (Specimen& specimen : condition.specimens) {
+      std::map<double, std::string> by_size;
+      for (const StudyImage& image : specimen.members) {
+        if (image.left_out.empty() && image.pixel_of_file() > 0 && !image.pixels.empty())
+          by_size[image.pixel_of_file()] = image.name;
+      }
+      specimen.mixes_scales = !by_size.empty() && by_size.rbegin()->first >
+                                                      kOtherMagnification * by_size.begin()->first;
+      if (specimen.mixes_scales)
+        mixed.push_back(by_size.rbegin()->second + " (" + pixel_size_text(by_size.rbegin()->first) +
+                        " against " + pixel_size_text(by_size.begin()->first) + ")");
+    }
+  }
+  if (!mixed.empty())
+    tell_warning({"mixed_magnifications",
+                  "images of very different magnifications are pooled by their area in " +
+                      count_of(mixed.size(), "specimen") +
+                      ", so the coarse ones weigh most: " + one_line(join(mixed, ", "), 300),
+                  {"leave out overviews with " + spelled("--exclude")}});
+}
+
 void compare_pixel_sizes(const Study& study) {
   constexpr double kNoticeableRatio = 1.2;
-  const std::vector<double> all = study.pixel_sizes(nullptr, true);
+  const std::vector<double> all = study.pixel_sizes(&StudyImage::finest_detail);
   if (all.front() <= 0 && all.back() > 0)
     return tell_warning({"no_pixel_size",
                          "only some images have a pixel size, so no sizes are measured, and a "
                          "specimen that lacks one is pooled by pixels",
                          {"measure those images again with {}", {{"default-pixel-size"}}}});
   for (const Condition& condition : study.conditions) {
-    const std::vector<double> own = study.pixel_sizes(&condition, true);
+    const std::vector<double> own = study.pixel_sizes(&StudyImage::finest_detail, &condition);
     if (!own.empty() && (own.front() > kNoticeableRatio * all.front() ||
                          kNoticeableRatio * own.back() < all.back()))
       return tell_warning({"unequal_conditions",
@@ -281,13 +327,23 @@ Study design_study(StudyOptions options) {
   Study study{std::move(options)};
   join_results(study);
   std::vector<StudyImage> images = images_of_results(study);
-  assign_specimens(images, study.options);
+  study.options.paired = study.options.paired || !study.options.within.empty();
+  std::vector<std::string> specimens = study.options.exclude;
+  std::erase_if(specimens, [&](const std::string& name) {
+    return exclude_image(images, name, study.options);
+  });
+  for (const std::string& title : assign_specimens(images, study.options))
+    study.factors.push_back({title});
+  for (const std::string& name : specimens) exclude_specimen(images, normal_form(name), study);
   drop_excluded_copies(images, study.options);
   drop_repeated(images);
   sort_into_conditions(study, std::move(images));
   if (study.pixel_sizes().empty())
     throw Error(Errc::usage, spelled("--exclude") + " leaves no image");
+  study.comparisons = comparisons_of(study);
   check_specimens(study);
+  check_pairs(study);
+  find_mixed_specimens(study);
   compare_tallies(study, &ImageTally::unfamiliar, "unlike the training images");
   compare_tallies(study, &ImageTally::left_out, "left out");
   compare_pixel_sizes(study);

@@ -4,6 +4,7 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "frag/error.h"
 #include "libfrag/base/events.h"
@@ -32,9 +33,13 @@ std::string cell_of_design(const std::string& cell) {
 
 }  // namespace
 
-DesignTable::DesignTable(const StudyOptions& options, const std::vector<std::string>& files)
-    : name_(options.table) {
+DesignTable::DesignTable(const StudyOptions& options, const std::vector<std::string>& factors,
+                         const std::vector<std::string>& files)
+    : name_(options.table), factors_(factors) {
   name_columns(options.columns);
+  if (!options.factors.empty() && !std::exchange(named_[kCondition], join(factors, "+")).empty())
+    throw Error(Errc::usage, "name the columns of the conditions either with " +
+                                 spelled("--factor") + " or with " + spelled("--columns"));
   const auto rate = [this](std::span<const std::string> row) {
     const auto found =
         std::ranges::count_if(columns_in(row), [](auto& one) { return !one.empty(); });
@@ -103,6 +108,8 @@ void DesignTable::take_header(const CsvRow& row) {
       lacking = "no column, or more than one, is named " + in_quotes(named_[role]) + "; ";
     }
   }
+  if (!factors_.empty() && lacking.empty() && columns_[kCondition].size() != factors_.size())
+    lacking = "each factor needs one column; ";
   if (used.size() >= 2 && lacking.empty())
     return tell_note(name_ + ": the column " + join(used, ", "));
   refuse_line(name_, row.line,
@@ -128,10 +135,21 @@ void DesignTable::take(const CsvRow& row) {
   }
 }
 
-// Empty if a cell is.
-std::string DesignTable::joined(const LabelRow& row, Role role) const {
+std::vector<std::string> DesignTable::titles_of_conditions() const {
+  LabelRow titles;
+  titles.others = header_;
+  return cells_of(titles, kCondition);
+}
+
+std::vector<std::string> DesignTable::cells_of(const LabelRow& row, Role role) const {
   std::vector<std::string> cells;
   for (const std::size_t i : columns_[role]) cells.push_back(row.others[i]);
+  return cells;
+}
+
+// Empty if a cell is.
+std::string DesignTable::joined(const LabelRow& row, Role role) const {
+  const std::vector<std::string> cells = cells_of(row, role);
   return std::ranges::count(cells, "") > 0 ? "" : join(cells, "/");
 }
 
@@ -169,8 +187,14 @@ void DesignTable::assign(StudyImage& image, const std::string& file) {
   unused_.erase(row.line);
   if (image.left_out.empty()) image.left_out = row.not_used;
   if (has_specimens()) image.specimen = joined(row, kSpecimen);
-  if (has_conditions()) image.condition = joined(row, kCondition);
-  if (image.specimen.empty() || image.condition.empty())
+  image.levels.resize(std::max(image.levels.size(), columns_[kCondition].size()));
+  auto level = image.levels.begin();
+  for (const std::string& cell : cells_of(row, kCondition)) {
+    level = std::find(level, image.levels.end(), "");
+    *level++ = cell;
+  }
+  if (has_conditions()) image.condition = join(image.levels, "/");
+  if (image.specimen.empty() || std::ranges::count(image.levels, "") > 0)
     refuse_line(name_, row.line,
                 "the specimen or the condition is missing; write them into every row");
   if (image.left_out.empty()) of_specimens_[{image.condition, image.specimen}].push_back(&row);

@@ -19,14 +19,18 @@ namespace frag::trainer::studies {
 
 class DesignTable {
  public:
-  // `files` are the sorted names of the images. Errors as read_table(); Errc::usage for wrong
-  // `columns`; Errc::bad_input if a column is missing, or if two rows contradict each other.
-  DesignTable(const StudyOptions& options, const std::vector<std::string>& files);
+  // `factors` are the titles of the columns that --factor names, and `files` the sorted names of
+  // the images. Errors as read_table(); Errc::usage for wrong `columns`; Errc::bad_input if a
+  // column is missing, or if two rows contradict each other.
+  DesignTable(const StudyOptions& options, const std::vector<std::string>& factors,
+              const std::vector<std::string>& files);
 
   bool has_specimens() const { return has_images() && !columns_[kSpecimen].empty(); }
   bool has_conditions() const { return !columns_[kCondition].empty(); }
+  std::vector<std::string> titles_of_conditions() const;
 
-  // Gives the image what its row says. Errc::bad_input without a complete row.
+  // Gives the image what its row says, also for its empty levels. Errc::bad_input without a
+  // complete row.
   void assign(StudyImage& image, const std::string& file);
   // After all images: of rows without an image, and of columns that would divide a specimen.
   void warn_of_unused() const;
@@ -41,10 +45,12 @@ class DesignTable {
   void take_header(const CsvRow& row);
   void take(const CsvRow& row);
   void match(const std::vector<std::string>& files);
+  std::vector<std::string> cells_of(const LabelRow& row, Role role) const;
   std::string joined(const LabelRow& row, Role role) const;
 
   const std::string name_;
   std::map<Role, std::string> named_;  // by the user
+  std::vector<std::string> factors_;   // instead of that for the condition
   std::vector<std::string> header_;
   Columns columns_{};
   std::vector<LabelRow> rows_;  // all their cells are `others`, and `labels` is a page or box

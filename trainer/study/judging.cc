@@ -2,9 +2,12 @@
 #include "trainer/study/judging.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
+#include <numeric>
 
 #include "libfrag/base/events.h"
+#include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "trainer/evaluation/verdict/verdict.h"
@@ -14,6 +17,8 @@
 namespace frag::trainer::studies {
 
 namespace {
+
+constexpr double kMostShareDeviation = 0.1;
 
 void judge_size(StudyMeasure& measure, std::size_t size, const SizeVerdict& test,
                 const Study& study) {
@@ -25,7 +30,10 @@ void judge_size(StudyMeasure& measure, std::size_t size, const SizeVerdict& test
     measure.deviation = test.deviation(size);
     measure.reason = "against held-out masks: " + measure.deviation;
   }
-  if (size == kInterceptMeasure) return;
+  if (size == kInterceptMeasure) {
+    measure.reason += "; it ignores boundaries within the class, so it is no grain size";
+    return;
+  }
   if (is_tested && study.options.min_diameter > 0)
     measure.reason += ", for regions from 10 pixels on";
   if (measure.indented <= kMostIndented && !test.clustered) return;
@@ -44,7 +52,6 @@ void judge_share(StudyMeasure& measure, const Verdict& verdict, const ClassVerdi
     measure.reason = "the test found " + percent_text(*test.recall) +
                      " of this class; the share is not corrected for mistakes";
   } else if (verdict.maps && verdict.maps->complete > 0 && test.iou) {
-    constexpr double kMostShareDeviation = 0.1;
     measure.verdict = test.share_error > kMostShareDeviation * test.labelled_share ? "off" : "good";
     measure.deviation = format_fixed(100 * test.share_error, 1);
     measure.reason = "against held-out masks: off by " + measure.deviation +
@@ -56,18 +63,84 @@ void judge_share(StudyMeasure& measure, const Verdict& verdict, const ClassVerdi
   }
 }
 
-// As `predict` judges a batch. That may show in one result, in one condition, or only in all.
-bool has_foreign_images(const Study& study) {
-  std::vector<ImageTally> batches = study.tallies_of_results();
-  ImageTally all;
-  for (const ImageTally& one : study.conditions) {
-    batches.push_back(one);
-    all.images += one.images;
-    all.unfamiliar += one.unfamiliar;
+// As `predict` judges a batch, but each image has the weight that it has in the figures. That may
+// show in one result, in one condition, or only in all.
+bool has_foreign_images(const Study& study, bool by_area) {
+  struct Batch {
+    double unfamiliar = 0, all = 0;
+    std::uint64_t images = 0;
+  };
+  std::vector<Batch> batches(1 + study.results.size());
+  for (const Condition& condition : study.conditions) {
+    batches.emplace_back();
+    for (const Specimen& specimen : condition.specimens) {
+      for (const StudyImage& image : specimen.members) {
+        if (!image.left_out.empty()) continue;
+        const double weight = by_area
+                                  ? std::reduce(image.pixels.begin(), image.pixels.end()) *
+                                        specimen.area_of_pixel(image) /
+                                        std::reduce(specimen.areas.begin(), specimen.areas.end())
+                                  : 1 / static_cast<double>(specimen.images);
+        for (Batch* one : {&batches.front(), &batches[1 + image.result], &batches.back()})
+          *one = {one->unfamiliar + (image.unfamiliar > 1 ? weight : 0), one->all + weight,
+                  one->images + 1};
+      }
+    }
   }
-  batches.push_back(all);
-  return std::ranges::any_of(
-      batches, [](const ImageTally& one) { return is_foreign_batch(one.unfamiliar, one.images); });
+  return std::ranges::any_of(batches, [](const Batch& one) {
+    const double count = static_cast<double>(one.images) * one.unfamiliar / one.all;
+    return one.images > 0 &&
+           is_foreign_batch(static_cast<std::uint64_t>(std::llround(count)), one.images);
+  });
+}
+
+// What the count says if it shows the maps of a class to be far off in a condition; otherwise
+// empty.
+std::string recount_of(const Study& study, std::size_t number) {
+  const auto m = static_cast<std::size_t>(
+      std::ranges::find(study.measures, number, &StudyMeasure::number) - study.measures.begin());
+  for (const Condition& condition : study.conditions) {
+    SpecimenValues of_maps;
+    for (const Specimen& one : condition.specimens) of_maps.values.push_back(one.mapped[m]);
+    const double mapped = mean_of_specimens(of_maps).value,
+                 counted = mean_of_specimens(condition.values[m]).value;
+    const Interval& reach = condition.values[m].sampling;
+    if (std::abs(mapped - counted) >
+        std::max(kMostShareDeviation * counted, mapped < counted ? reach.low : reach.high))
+      return "the point count has moved this class from " + format_fixed(100 * mapped, 1) + " to " +
+             format_fixed(100 * counted, 1) + " % in " + in_quotes(condition.name);
+  }
+  return "";
+}
+
+// What the study itself knows against a measure, whatever the model's test has shown.
+void add_doubts(StudyMeasure& measure, const Study& study) {
+  if (measure.verdict == "corrected") return;
+  const auto doubt = [&](bool holds, const std::string& reason) {
+    if (!holds) return;
+    if (measure.verdict == "good") measure.verdict = "doubtful";
+    measure.reason += "; " + reason;
+  };
+  const bool by_area = measure.key != kShareOfImages;
+  doubt(has_foreign_images(study, by_area),
+        "many images are unlike the training images, so label some, and train again");
+  doubt(by_area && study.mixes_scales(), "a specimen mixes magnifications");
+  doubt(measure.has_heavy_weights, "the weights of large regions decide it");
+  const std::string recount = study.count.corrects ? recount_of(study, measure.number) : "";
+  doubt(!recount.empty(), recount);
+}
+
+std::string list_of_measures(const Study& study,
+                             const std::function<bool(const StudyMeasure&)>& is_meant) {
+  std::map<std::size_t, std::vector<std::string>> by_class;
+  for (const StudyMeasure& one : study.measures) {
+    if (one.is_reported && is_meant(one)) by_class[one.number].push_back(one.words);
+  }
+  std::vector<std::string> parts;
+  parts.reserve(by_class.size());
+  for (const auto& [number, words] : by_class)
+    parts.push_back(short_name(study.model().classes[number]) + " (" + join(words, ", ") + ")");
+  return one_line(join(parts, "; "), 600);
 }
 
 }  // namespace
@@ -77,33 +150,34 @@ void judge_measures(Study& study) {
   Verdict verdict = model.verdict.is_null()
                         ? Verdict()
                         : verdict_of_figures(model.verdict, model.classes, model.folder);
+  study.is_tested = score_of(verdict).has_value();
+  if (study.has_maps() && !study.is_tested) verdict = Verdict();
   verdict.classes.resize(model.classes.size());
   if (verdict.no_better_than_chance)
     tell_warning("in its test, the model was no better than chance");
-  std::map<std::string, std::map<std::size_t, std::vector<std::string>>> by_verdict;
-  const bool is_foreign = has_foreign_images(study);
   for (StudyMeasure& one : study.measures) {
     const ClassVerdict& test = verdict.classes[one.number];
     one.size ? judge_size(one, *one.size, test.sizes, study)
              : judge_share(one, verdict, test, study);
-    if (is_foreign && one.verdict == "good") {
-      one.verdict = "doubtful";
-      one.reason +=
-          "; but many images are unlike the training images, so label some, and train again";
-    }
-    by_verdict[one.verdict][one.number].push_back(one.words);
+    add_doubts(one, study);
   }
-  for (const auto& [grade, words] :
-       {std::pair{"off", "were off by more than 10 % in the model's test"},
-        {"doubtful", "are doubtful, for reasons that the report gives"},
-        {"untested", "are untested"}}) {
-    std::vector<std::string> parts;
-    for (const auto& [number, measures] : by_verdict[grade])
-      parts.push_back(short_name(model.classes[number]) + " (" + join(measures, ", ") + ")");
-    if (!parts.empty())
-      tell_warning({"weak_measures", std::string("these measurements ") + words + ": " +
-                                         one_line(join(parts, "; "), 600)});
+  for (const auto& graded : {std::pair{"off", "were off by more than 10 % in the model's test"},
+                             {"doubtful", "are doubtful, for reasons that the report gives"},
+                             {"untested", "are untested"}}) {
+    const std::string list = list_of_measures(
+        study, [&](const StudyMeasure& one) { return one.verdict == graded.first; });
+    if (!list.empty())
+      tell_warning(
+          {"weak_measures", std::string("these measurements ") + graded.second + ": " + list});
   }
+  if (const std::string list = list_of_measures(study, &StudyMeasure::has_heavy_weights);
+      !list.empty())
+    tell_warning(
+        {"heavy_weights",
+         "large regions count several times, since fields at random places would often cut them, "
+         "and these weights decide " +
+             list,
+         {"if the fields were centred on their objects, give " + spelled("--unweighted")}});
 }
 
 }  // namespace frag::trainer::studies

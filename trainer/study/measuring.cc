@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <numbers>
+#include <set>
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/formats/csv_text.h"
@@ -26,6 +27,14 @@ struct ClassAmounts {
       areas[c] += more.areas[c];
       sizes[c].add(more.sizes[c]);
     }
+  }
+
+  std::vector<RegionCount> counts() const {
+    std::vector<RegionCount> all;
+    all.reserve(sizes.size());
+    for (const RegionSizes& one : sizes)
+      all.push_back({one.regions() + one.regions_at_edge(), one.regions_at_edge()});
+    return all;
   }
 
   std::vector<double> images, areas;
@@ -55,27 +64,67 @@ class StudyMeasuring {
           throw_if_stopped();
           const ClassAmounts own = amounts_of(image, specimen);
           image.values = values_of(own);
+          image.counts = own.counts();
           sum.add(own);
           progress.add(1);
         }
         specimen.areas = sum.areas;
         specimen.mapped = values_of(sum);
+        specimen.counts = sum.counts();
         of_condition.add(sum);
       }
-      for (StudyMeasure& one : study_.measures) {
-        const RegionSizes& sizes = of_condition.sizes[one.number];
-        one.indented = std::max(one.indented, sizes.indented());
-      }
+      find_doubts(of_condition);
     }
     drop_empty_measures();
+    choose_reported();
     for (Condition& condition : study_.conditions) collect(condition);
   }
 
  private:
+  void find_doubts(const ClassAmounts& of_condition) {
+    constexpr double kHeavy = 2;  // most regions of that size would touch the edge
+    constexpr double kDecisive = 0.1;
+    for (StudyMeasure& one : study_.measures) {
+      if (!one.size) continue;
+      const RegionSizes& sizes = of_condition.sizes[one.number];
+      one.indented = std::max(one.indented, sizes.indented());
+      const double ratio = sizes.measures().at(*one.size) / sizes.measures(kHeavy).at(*one.size);
+      if (std::abs(ratio - 1) > kDecisive && !study_.options.unweighted)
+        one.has_heavy_weights = true;
+    }
+  }
+
+  // A measure is named by its key, its class, or both.
+  void choose_reported() {
+    std::vector<std::string> known;
+    for (StudyMeasure& one : study_.measures) {
+      const std::string& name = study_.model().classes[one.number];
+      one.is_reported = study_.options.report.empty();
+      for (const std::string& word : {one.key + ":" + name, one.key, name}) {
+        one.is_reported = one.is_reported || std::ranges::count(study_.options.report, word) > 0;
+        if (std::ranges::count(known, word) == 0) known.push_back(word);
+      }
+    }
+    for (const std::string& word : study_.options.report) {
+      if (std::ranges::count(known, word) == 0)
+        throw Error(Errc::usage, spelled("--report") + ": " + is_none_of(word, known));
+    }
+  }
+
   void choose_length() {
-    const std::vector<double> sizes = study_.pixel_sizes();
-    if (!study_.has_maps() || (sizes.front() <= 0 && sizes.back() > 0))
-      return warn_of_unused({{"--min-diameter", study_.options.min_diameter > 0}},
+    const std::vector<double> sizes = study_.pixel_sizes(&StudyImage::finest_detail);
+    const auto oblong = std::ranges::find_if(images_, [](const StudyImage* one) {
+      return one->left_out.empty() && one->has_oblong_pixels;
+    });
+    if (study_.has_maps() && oblong != images_.end())
+      tell_warning({"oblong_pixels",
+                    "no numbers and sizes are measured, because the pixels of " + (*oblong)->name +
+                        " are not square",
+                    {"resample such images and measure them again, or leave them out with " +
+                     spelled("--exclude")}});
+    if (!study_.has_maps() || oblong != images_.end() || (sizes.front() <= 0 && sizes.back() > 0))
+      return warn_of_unused({{"--min-diameter", study_.options.min_diameter > 0},
+                             {"--unweighted", study_.options.unweighted}},
                             "no regions are measured");
     study_.length = sizes.back() > 0 ? "um" : "px";
     if (sizes.back() <= 0)
@@ -159,7 +208,8 @@ class StudyMeasuring {
                               areas = counted_.shares_of(amounts.areas);
     std::vector<std::array<double, kSizeMeasures.size()>> sizes;
     for (const RegionSizes& one : amounts.sizes)
-      sizes.emplace_back(one.measures())[kNumberMeasure] *= kMillion;
+      sizes.emplace_back(one.measures(study_.options.unweighted ? 1 : HUGE_VAL))[kNumberMeasure] *=
+          kMillion;
     std::vector<double> values;
     values.reserve(study_.measures.size());
     for (const StudyMeasure& one : study_.measures)
@@ -179,7 +229,7 @@ class StudyMeasuring {
       if (!measure->size ||
           !std::ranges::all_of(rows, [m](auto* row) { return std::isnan(row->begin()[m]); }))
         continue;
-      if (measure->size == kNumberMeasure)
+      if (measure->size == kNumberMeasure && study_.options.report.empty())
         tell_note("the class " + in_quotes(study_.model().classes[measure->number]) +
                   " is mostly continuous, or too large for these images, so it has no number and "
                   "no diameters");
@@ -198,6 +248,7 @@ class StudyMeasuring {
             return one.left_out.empty() && counted_.has(one.label);
           })));
     }
+    std::set<std::size_t> told;  // classes
     for (std::size_t m = 0; m < study_.measures.size(); ++m) {
       const StudyMeasure& measure = study_.measures[m];
       SpecimenValues& own = condition.values.emplace_back();
@@ -207,7 +258,9 @@ class StudyMeasuring {
                        ? 1U
                        : 0U;
       if (measure.key == kShareOfImages) own.sampling = sampling_of_images(own.values, images);
-      if (missing == 0 || (m > 0 && measure.size != kMedianMeasure)) continue;
+      const bool is_of_sizes =
+          measure.is_reported && measure.size > kNumberMeasure && measure.size < kInterceptMeasure;
+      if (missing == 0 || (m > 0 && !(is_of_sizes && told.insert(measure.number).second))) continue;
       const auto measured =
           std::ranges::count_if(own.values, [](double value) { return !std::isnan(value); });
       const std::string where =

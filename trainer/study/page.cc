@@ -3,6 +3,7 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/report/html.h"
+#include "trainer/study/methods.h"
 #include "trainer/study/wording.h"
 
 namespace frag::trainer::studies {
@@ -21,17 +22,26 @@ std::string list_of_remarks(const char* heading, const std::vector<std::string>&
   return html + "</ul>\n";
 }
 
-std::string section_of_kind(const Study& study, const MeasureKind& kind, const Figure& plot) {
-  std::string html = "<h2>" + html_text(title_of_measure(study.measures[kind.front()])) +
-                     "</h2>\n<figure>" + plot.svg + "<figcaption>" + html_text(plot.caption) +
-                     "</figcaption></figure>\n";
+std::string html_of_plot(const Figure& plot) {
+  return "<figure>" + plot.svg + "<figcaption>" + html_text(plot.caption) +
+         "</figcaption></figure>\n";
+}
+
+std::string section_of_kind(const Study& study, const MeasureKind& kind, const std::string& plot) {
+  std::string html =
+      "<h2>" + html_text(title_of_measure(study, study.measures[kind.front()])) + "</h2>\n" + plot;
   for (const std::size_t m : kind) {
     const StudyMeasure& one = study.measures[m];
-    std::vector<std::vector<std::string>> rows = rows_of_measure(study, m);
-    for (std::vector<std::string>& row : rows) row[0] = html_text(row[0]);
+    std::vector<std::vector<std::string>> rows = rows_of_measure(study, one);
+    std::vector<std::string> titles = rows.front();
+    for (std::size_t i = 1; i < titles.size(); ++i) titles[i].insert(0, "#");
+    rows.erase(rows.begin());
+    for (std::vector<std::string>& row : rows) {
+      for (std::string& cell : row) cell = html_text(cell);
+    }
     html +=
         html_table(study.model().classes[one.number] + ": " + one.verdict + " (" + one.reason + ")",
-                   {"condition", "#mean", "#95 % interval", "#specimens"}, rows);
+                   titles, rows);
   }
   return html;
 }
@@ -40,6 +50,8 @@ std::string section_of_specimens(const Study& study, const MeasureKind& kind) {
   std::vector<std::string> headings{"specimen", "condition", "#images", "#unfamiliar", "#left out"};
   for (const std::size_t m : kind)
     headings.push_back("#" + study.model().classes[study.measures[m].number]);
+  const StudyMeasure& first = study.measures[kind.front()];
+  const int decimals = decimals_of_measure(study, first);
   std::vector<std::vector<std::string>> rows;
   for (const Condition& condition : study.conditions) {
     for (std::size_t i = 0; i < condition.specimens.size(); ++i) {
@@ -48,32 +60,35 @@ std::string section_of_specimens(const Study& study, const MeasureKind& kind) {
                       format_count(one.unfamiliar), format_count(one.left_out)});
       for (const std::size_t m : kind)
         rows.back().push_back(
-            shown_number(shown_factor(study.measures[m]) * condition.values[m].values[i]));
+            with_decimals(shown_factor(first) * condition.values[m].values[i], decimals));
     }
   }
-  return "<h2>Specimens</h2>\n" +
-         html_table(title_of_measure(study.measures[kind.front()]), headings, rows);
+  return "<h2>Specimens</h2>\n" + html_table(title_of_measure(study, first), headings, rows);
 }
 
 }  // namespace
 
-std::string page_of_study(const Study& study, const std::vector<Figure>& plots, const Image& figure,
-                          const Transcript& told) {
+std::string page_of_study(const Study& study, const std::vector<Figure>& plots,
+                          const StudyFigure& figure, const Transcript& told) {
   const std::vector<MeasureKind> kinds = kinds_of_measures(study);
+  const bool has_one_plot = !study.options.report.empty();
+  const auto section = [&](std::size_t i) {
+    return section_of_kind(study, kinds[i], has_one_plot ? "" : html_of_plot(plots[i]));
+  };
   std::string body = list_of_remarks("Warnings", told.texts(Event::Kind::warning)) +
-                     section_of_kind(study, kinds[0], plots[0]);
+                     (has_one_plot ? html_of_plot(plots[0]) : "") + section(0);
   if (study.has_maps()) {
-    const std::string caption =
-        "For each condition, the image that is nearest to its mean area fractions, and its map.";
     body += "<p>" + html_text(advice_on_points(study)) + "</p>\n<h2>Images</h2>\n<figure>" +
-            html_zoomable(figure, caption) + "<figcaption>" + caption + "</figcaption></figure>\n";
+            html_zoomable(figure.image, figure.caption) + "<figcaption>" +
+            html_text(figure.caption + " " + figure.sources) + "</figcaption></figure>\n";
   }
   body += section_of_specimens(study, kinds[0]);
-  for (std::size_t i = 1; i < kinds.size(); ++i) body += section_of_kind(study, kinds[i], plots[i]);
+  for (std::size_t i = 1; i < kinds.size(); ++i) body += section(i);
   body += list_of_remarks("Notes", told.texts(Event::Kind::note)) + "<h2>Methods</h2>\n";
   const std::vector<std::string> methods = methods_of_study(study);
   for (std::size_t i = 0; i < methods.size(); ++i)
-    body += (i < 2 ? "<p>" : "<p class=\"soft\">") + html_text(methods[i]) + "</p>\n";
+    body += (i < kParagraphsOfMethods ? "<p>" : "<p class=\"soft\">") + html_text(methods[i]) +
+            "</p>\n";
   const std::string title = study.options.title.empty()
                                 ? "Study of " + join(study.options.names, ", ")
                                 : study.options.title;

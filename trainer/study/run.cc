@@ -9,13 +9,17 @@
 #include "libfrag/base/own_folder.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/encode.h"
+#include "trainer/study/comparing.h"
 #include "trainer/study/counting.h"
 #include "trainer/study/design.h"
+#include "trainer/study/figure.h"
 #include "trainer/study/judging.h"
 #include "trainer/study/measuring.h"
+#include "trainer/study/methods.h"
 #include "trainer/study/page.h"
-#include "trainer/study/pictures.h"
+#include "trainer/study/plot.h"
 #include "trainer/study/tables.h"
+#include "trainer/study/wording.h"
 
 namespace frag::trainer::studies {
 
@@ -45,6 +49,7 @@ Json write_study(const Study& study, const Transcript& told, std::size_t lines_o
   for (const char* name : {"figure.png", "report.html"}) shown.add(name, {study.marks()});
   std::vector<CsvSheet> sheets = sheets_of_study(json);
   for (const CsvSheet& sheet : sheets) write(sheet.name + ".csv", sheet.csv);
+  for (const CsvSheet& sheet : long_sheets_of_study(study)) write(sheet.name + ".csv", sheet.csv);
   if (lines_of_regions > 0) {
     files.push_back(kStudyRegions);
     lines_of_regions > kMostRegionsInWorkbook
@@ -52,13 +57,19 @@ Json write_study(const Study& study, const Transcript& told, std::size_t lines_o
         : sheets.push_back({"regions", read_file(folder / kStudyRegions)});
   }
   write("study.xlsx", workbook_of(sheets));
-  std::vector<Figure> plots;
-  for (const MeasureKind& kind : kinds_of_measures(study)) {
-    const Figure& plot = plots.emplace_back(plot_of_study(study, kind));
-    write(plot.name, plot.file());
-  }
-  const Image figure = study.has_maps() ? figure_of_study(study) : Image();
-  if (!figure.empty()) write("figure.png", encode_png(figure));
+  const std::vector<Figure> plots = plots_of_study(study);
+  const StudyFigure figure = figure_of_study(study);
+  Json captions = Json::array();
+  std::string legends;
+  const auto write_picture = [&](const std::string& name, std::string_view bytes,
+                                 const std::string& caption) {
+    write(name, bytes);
+    captions.push_back({{"file", name}, {"caption", caption}});
+    legends += name + "\n" + caption + "\n\n";
+  };
+  for (const Figure& plot : plots) write_picture(plot.name, plot.file(), plot.caption);
+  if (!figure.image.empty()) write_picture("figure.png", encode_png(figure.image), figure.caption);
+  write("captions.txt", legends);
   const std::string methods = join(methods_of_study(study), "\n\n");
   write("methods.txt", methods + "\n");
   write("report.html", page_of_study(study, plots, figure, told));
@@ -69,8 +80,11 @@ Json write_study(const Study& study, const Transcript& told, std::size_t lines_o
                  {"named", count.named},
                  {"corrects", count.corrects},
                  {"needed", count.needed},
+                 {"next", count.next},
                  {"advice", advice_on_points(study)}}},
+               {"factors", factors_of_study(study)},
                {"methods", methods},
+               {"captions", captions},
                {"files", files},
                {"warnings", told.texts(Event::Kind::warning)},
                {"notes", told.texts(Event::Kind::note)},
@@ -86,7 +100,8 @@ StudyOutput run_study(const StudyOptions& options) {
   if (is_foreign_folder(folder, kStudyRecord))
     throw Error(Errc::usage,
                 folder.string() + " has other files than those of a study; name a new folder");
-  for (const char* name : {"images.csv", "specimens.csv", "conditions.csv", "study.xlsx"}) {
+  for (const char* name : {"images.csv", "specimens.csv", "conditions.csv", "specimen-values.csv",
+                           "image-values.csv", "study.xlsx"}) {
     if (std::error_code absent; equivalent(options.table, folder / name, absent))
       throw Error(Errc::usage, "the study would overwrite " + options.table.string() +
                                    "; give that table another name");
@@ -103,6 +118,7 @@ StudyOutput run_study(const StudyOptions& options) {
     ++lines;
   });
   count_study(study);
+  compare_conditions(study);
   judge_measures(study);
   if (lines > 0) regions.commit();
   return {summary_of_study(study), write_study(study, told, lines)};

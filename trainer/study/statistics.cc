@@ -2,61 +2,132 @@
 #include "trainer/study/statistics.h"
 
 #include <algorithm>
+#include <numbers>
+#include <utility>
 
+#include "trainer/evaluation/metrics/shares.h"
 #include "trainer/evaluation/metrics/spread.h"
+#include "trainer/evaluation/point_count/point_count.h"
 #include "trainer/evaluation/verdict/findings.h"
 
 namespace frag::trainer::studies {
 
 namespace {
 
-void set_interval(StudyEstimate& estimate, double half, const Interval& sampling) {
-  if (std::max({half, sampling.low, sampling.high}) > 0)
-    estimate.interval = {estimate.value - std::max(half, sampling.low),
-                         estimate.value + std::max(half, sampling.high)};
+using TermsOfGroup = std::vector<const ContrastTerm*>;
+
+std::vector<TermsOfGroup> groups_by_names(const std::vector<ContrastTerm>& terms) {
+  std::vector<TermsOfGroup> groups;
+  for (const ContrastTerm& term : terms) {
+    const auto shares_names = [&](const ContrastTerm* other) {
+      return std::ranges::find_first_of(term.names, other->names) != term.names.end();
+    };
+    TermsOfGroup joined;
+    for (TermsOfGroup& group : groups) {
+      if (std::ranges::any_of(group, shares_names))
+        std::ranges::copy(std::exchange(group, {}), std::back_inserter(joined));
+    }
+    joined.push_back(&term);
+    std::erase(groups, TermsOfGroup());
+    groups.push_back(std::move(joined));
+  }
+  return groups;
 }
 
-double variance_of_mean(const StudyEstimate& mean) {
-  return mean.deviation * mean.deviation / static_cast<double>(mean.specimens);
+// By specimen, for those that have a value in every term.
+std::vector<double> sums_within(const TermsOfGroup& group, bool unpooled) {
+  std::vector<double> sums(group.front()->condition.values.size());
+  for (const ContrastTerm* term : group) {
+    const SpecimenValues& own = term->condition;
+    const std::vector<double>& values =
+        unpooled && !own.unpooled.empty() ? own.unpooled : own.values;
+    for (std::size_t i = 0; i < sums.size(); ++i) {
+      const std::size_t same =
+          term == group.front()
+              ? i
+              : static_cast<std::size_t>(std::ranges::find(term->names, group.front()->names[i]) -
+                                         term->names.begin());
+      sums[i] += same < values.size() ? term->sign * values[same] : NAN;
+    }
+  }
+  std::erase_if(sums, [](double one) { return std::isnan(one); });
+  return sums;
+}
+
+// Of equal values, it is 0 and not a rounding error.
+double deviation_of(const std::vector<double>& values) {
+  if (values.size() < 2) return NAN;
+  return std::ranges::min(values) == std::ranges::max(values) ? 0 : spread_of(values).deviation;
+}
+
+// The wider of Student's interval and that of the sample, and so the larger of their p-values.
+void infer(StudyEstimate& made, double error, const Interval& sampling) {
+  constexpr double kLevel = 0.05;
+  const double half = error > 0 ? student_quantile(made.degrees) * error : 0;
+  if (std::max({half, sampling.low, sampling.high}) <= 0) return;
+  const Interval ends{made.value - std::max(half, sampling.low),
+                      made.value + std::max(half, sampling.high)};
+  const double inwards = made.value > 0 ? sampling.low : sampling.high;
+  const double p = std::max(error > 0 ? student_p(made.value / error, made.degrees) : 0,
+                            inwards > 0 ? std::erfc(std::abs(made.value) / inwards *
+                                                    kNormalQuantile / std::numbers::sqrt2)
+                                        : 0);
+  made.interval = ends;
+  // Both are computed to about six digits, which must not let them disagree.
+  made.p = made.value == 0                 ? 1
+           : ends.low > 0 || ends.high < 0 ? std::min(p, kLevel - 1e-8)
+                                           : std::max(p, kLevel);
 }
 
 }  // namespace
 
 StudyEstimate mean_of_specimens(const SpecimenValues& condition) {
-  std::vector<double> values = condition.values;
-  std::erase_if(values, [](double one) { return std::isnan(one); });
-  if (values.empty()) return {};
-  const Spread spread = spread_of(values);
-  StudyEstimate made{values.size(), spread.mean, values.size() > 1 ? spread.deviation : NAN};
-  if (values.size() < kGroupsForEstimate) return made;
-  if (std::ranges::min(values) == std::ranges::max(values)) made.deviation = 0;  // not rounding
-  set_interval(
-      made,
-      student_quantile(static_cast<double>(values.size() - 1)) * std::sqrt(variance_of_mean(made)),
-      condition.sampling);
+  const std::vector<ContrastTerm> only{{1, condition}};
+  StudyEstimate made = contrast_of_specimens(only);
+  made.deviation = deviation_of(sums_within({only.data()}, true));
   return made;
 }
 
-StudyEstimate difference_of_specimens(const SpecimenValues& condition,
-                                      const SpecimenValues& reference, bool paired) {
-  const Interval sampling{std::hypot(condition.sampling.low, reference.sampling.high),
-                          std::hypot(condition.sampling.high, reference.sampling.low)};
-  if (paired) {
-    SpecimenValues pairs{condition.values, sampling};
-    std::ranges::transform(pairs.values, reference.values, pairs.values.begin(), std::minus());
-    return mean_of_specimens(pairs);
+StudyEstimate contrast_of_specimens(const std::vector<ContrastTerm>& terms) {
+  const std::vector<TermsOfGroup> groups = groups_by_names(terms);
+  StudyEstimate made{.value = 0, .groups = groups.size()};
+  std::size_t fewest = SIZE_MAX;
+  double variance = 0, of_degrees = 0;
+  Interval sampling{0, 0};
+  for (const TermsOfGroup& group : groups) {
+    const std::vector<double> sums = sums_within(group, false);
+    const auto count = static_cast<double>(sums.size());
+    const double own = std::pow(deviation_of(sums_within(group, true)), 2) / count;
+    made.specimens += sums.size();
+    made.value += sums.empty() ? NAN : spread_of(sums).mean;
+    fewest = std::min(fewest, sums.size());
+    variance += own;
+    of_degrees += own * own / (count - 1);
+    for (const ContrastTerm* term : group) {
+      // The complete pairs have only a part of the sample.
+      const double factor =
+          std::sqrt(static_cast<double>(sums_within({term}, false).size()) / count);
+      auto [below, above] = term->condition.sampling;
+      if (term->sign < 0) std::swap(below, above);
+      sampling = {std::hypot(sampling.low, factor * below),
+                  std::hypot(sampling.high, factor * above)};
+    }
   }
-  const StudyEstimate a = mean_of_specimens(condition), b = mean_of_specimens(reference);
-  StudyEstimate made{a.specimens + b.specimens, a.value - b.value};
-  if (std::min(a.specimens, b.specimens) < kGroupsForEstimate) return made;
-  const double variance = variance_of_mean(a) + variance_of_mean(b);
-  const auto term = [variance](const StudyEstimate& one) {
-    return std::pow(variance_of_mean(one) / variance, 2) / static_cast<double>(one.specimens - 1);
-  };
-  set_interval(made,
-               variance > 0 ? student_quantile(1 / (term(a) + term(b))) * std::sqrt(variance) : 0,
-               sampling);
+  if (fewest < kGroupsForEstimate) return made;
+  if (variance > 0) made.degrees = variance * variance / of_degrees;
+  infer(made, std::sqrt(variance), sampling);
   return made;
+}
+
+std::vector<double> adjusted_by_holm(std::vector<double> p) {
+  std::vector<double*> ascending;
+  for (double& one : p) {
+    if (!std::isnan(one)) ascending.push_back(&one);
+  }
+  std::ranges::sort(ascending, {}, [](const double* one) { return *one; });
+  double largest = 0, remaining = static_cast<double>(ascending.size());
+  for (double* one : ascending) *one = largest = std::clamp(*one * remaining--, largest, 1.0);
+  return p;
 }
 
 Interval sampling_of_images(const std::vector<double>& shares, const std::vector<double>& images) {
@@ -71,35 +142,6 @@ Interval sampling_of_images(const std::vector<double>& shares, const std::vector
   const Interval exact =
       exact_interval(static_cast<std::uint64_t>(hits), static_cast<std::uint64_t>(trials));
   return {hits / trials - exact.low, exact.high - hits / trials};
-}
-
-std::vector<SpecimenValues> corrected_by_points(const std::vector<CountedSpecimen>& specimens,
-                                                const CountedClasses& counted) {
-  const std::size_t classes = specimens.front().mapped.size();
-  std::size_t fewest = SIZE_MAX;
-  for (const CountedSpecimen& one : specimens) fewest = std::min(fewest, one.points.size());
-  CountedSpecimen pooled{std::vector<double>(classes), {}};  // in which all count equally
-  for (const CountedSpecimen& one : specimens) {
-    std::ranges::copy(std::span(one.points).first(std::min(one.points.size(), fewest + 1)),
-                      std::back_inserter(pooled.points));
-    for (std::size_t c = 0; c < classes; ++c)
-      pooled.mapped[c] += one.mapped[c] / static_cast<double>(specimens.size());
-  }
-  std::vector<SpecimenValues> all;
-  for (const CountedShare& one : count_shares(pooled.mapped, pooled.points, counted))
-    all.push_back({{}, {one.share - one.interval.low, one.interval.high - one.share}});
-  for (CountedSpecimen one : specimens) {
-    // A class that none of its own points has hit errs as in the whole condition.
-    std::vector<bool> is_hit(classes);
-    for (const CountedPoint& point : one.points) {
-      if (point.named) is_hit[point.predicted] = true;
-    }
-    std::ranges::copy_if(pooled.points, std::back_inserter(one.points),
-                         [&](const CountedPoint& point) { return !is_hit[point.predicted]; });
-    const std::vector<double> shares = counted.shares_of(corrected_shares(one.mapped, one.points));
-    for (std::size_t c = 0; c < classes; ++c) all[c].values.push_back(shares[c]);
-  }
-  return all;
 }
 
 }  // namespace frag::trainer::studies

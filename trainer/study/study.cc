@@ -6,27 +6,26 @@
 
 namespace frag::trainer::studies {
 
-namespace {
-
-StudyEstimate within_limits(StudyEstimate estimate, double least, double most) {
-  if (auto& ends = estimate.interval)
-    ends = {std::max(ends->low, least), std::min(ends->high, most)};
-  return estimate;
+bool Factor::is_numeric() const {
+  return std::ranges::none_of(levels, [](const Level& one) { return std::isnan(one.quantity); });
 }
 
-}  // namespace
-
-std::vector<double> Study::pixel_sizes(const Condition* only, bool unenlarged) const {
+std::vector<double> Study::pixel_sizes(PixelSizeOf size, const Condition* only) const {
   std::set<double> sizes;
   for (const Condition& condition : only != nullptr ? std::span(only, 1) : conditions) {
     for (const Specimen& specimen : condition.specimens) {
       for (const StudyImage& image : specimen.members) {
-        const double factor = unenlarged ? std::min(1.0, image.place.pixel_width) : 1;
-        if (image.left_out.empty()) sizes.insert(image.place.micrometres_per_pixel / factor);
+        if (image.left_out.empty()) sizes.insert((image.*size)());
       }
     }
   }
   return {sizes.begin(), sizes.end()};
+}
+
+bool Study::mixes_scales() const {
+  return std::ranges::any_of(conditions, [](const Condition& one) {
+    return std::ranges::any_of(one.specimens, &Specimen::mixes_scales);
+  });
 }
 
 std::string Study::marks() const {
@@ -52,25 +51,19 @@ std::vector<ImageTally> Study::tallies_of_results() const {
   return tallies;
 }
 
-StudyEstimate Study::mean(const Condition& condition, std::size_t measure) const {
-  return within_limits(mean_of_specimens(condition.values[measure]), 0,
-                       measures[measure].size ? HUGE_VAL : 1);
-}
-
-std::vector<Study::Comparison> Study::comparisons() const {
-  std::vector<Comparison> all;
-  for (std::size_t i = 0; i < (options.reference.empty() ? conditions.size() : 1); ++i) {
-    for (std::size_t j = i + 1; j < conditions.size(); ++j)
-      all.push_back({conditions[j], conditions[i]});
-  }
+std::vector<std::string> Study::identities(const Condition& condition) const {
+  if (!options.paired) return {};
+  const bool is_nested = within && factors.size() > 1;
+  const std::string group = is_nested ? std::to_string(condition.levels[1 - *within]) + "/" : "";
+  std::vector<std::string> all;
+  all.reserve(condition.specimens.size());
+  for (const Specimen& one : condition.specimens) all.push_back(group + one.name);
   return all;
 }
 
-StudyEstimate Study::difference(const Comparison& pair, std::size_t measure) const {
-  const double most = measures[measure].size ? HUGE_VAL : 1;
-  return within_limits(difference_of_specimens(pair.condition.values[measure],
-                                               pair.reference.values[measure], options.paired),
-                       -most, most);
+std::size_t Study::across() const {
+  const std::size_t usual = within.value_or(factors.size() - 1);
+  return options.axis.empty() || factors[usual].is_numeric() ? usual : factors.size() - 1 - usual;
 }
 
 }  // namespace frag::trainer::studies

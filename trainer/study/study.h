@@ -4,12 +4,14 @@
 // fills in more of this value.
 #pragma once
 
+#include <algorithm>
 #include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "trainer/evaluation/metrics/region_sizes.h"
+#include "trainer/evaluation/point_count/point_count.h"
 #include "trainer/model/predict/result_folder.h"
 #include "trainer/study/statistics.h"
 
@@ -19,9 +21,9 @@ namespace frag::trainer::studies {
 struct StudyOptions {
   std::vector<std::string> results, names;
   std::filesystem::path folder, table;
-  std::string specimen, condition, columns, reference, title;
-  std::vector<std::string> leave_out, exclude;
-  bool paired = false;
+  std::string specimen, condition, columns, reference, title, within, axis;
+  std::vector<std::string> leave_out, exclude, factors, order, rename, report;
+  bool paired = false, unweighted = false, show_images = false;
   double min_diameter = 0, margin = 2;
   std::size_t points = 0;
   std::uint64_t seed = 1;
@@ -37,17 +39,33 @@ struct ImageTally {
   }
 };
 
+inline constexpr const char* kExcluded = "excluded from this study";
+
+struct RegionCount {
+  std::size_t all = 0, at_edge = 0;
+};
+
 struct StudyImage : MeasuredImage {
   std::size_t result = 0;
   std::string specimen{}, condition{};
-  std::vector<double> values{};  // by measure
+  std::vector<std::string> levels{};  // of each factor, if these are stated one by one
+  std::vector<double> values{};       // by measure
+  std::vector<RegionCount> counts{};  // by class
+
+  // In micrometres, before any scaling for the model; 0: unknown.
+  double pixel_of_file() const { return place.micrometres_per_pixel / place.pixel_width; }
+  // Enlarging an image gives it no finer details.
+  double finest_detail() const { return std::max(pixel_of_file(), place.micrometres_per_pixel); }
+  double pixel_of_map() const { return place.micrometres_per_pixel; }
 };
+using PixelSizeOf = double (StudyImage::*)() const;
 
 struct Specimen : ImageTally {
   std::string name{};
   std::vector<StudyImage> members{};  // also the left-out ones
   std::vector<double> areas{};        // by class, in area_of_pixel()
   std::vector<double> mapped{};       // by measure, before any correction
+  std::vector<RegionCount> counts{};  // by class
   std::vector<CountedPoint> points{};
 
   // In square micrometres if all its images have a pixel size, and otherwise 1.
@@ -55,58 +73,93 @@ struct Specimen : ImageTally {
     return has_scale ? std::pow(image.place.micrometres_per_pixel, 2) : 1;
   }
   bool has_scale = true;
+  bool mixes_scales = false;
+};
+
+// Such as the genotype, whose levels are WT and KO. An `original` name is that before renaming.
+struct Factor {
+  struct Level {
+    std::string name, original;
+    double quantity = NAN;  // in `unit`, if it is a number
+  };
+  std::string title, original = title, unit{};
+  std::vector<Level> levels{};
+  std::optional<std::size_t> reference{};
+
+  bool is_numeric() const;
 };
 
 struct Condition : ImageTally {
   std::string name{};
+  std::vector<std::size_t> levels{};     // by factor
   std::vector<Specimen> specimens{};     // by name
   std::vector<SpecimenValues> values{};  // by measure
+};
+
+// The first condition minus the second; in an interaction, minus the same for two further ones.
+struct Comparison {
+  std::vector<std::size_t> conditions;
+  std::string condition, reference;  // as the tables name its two sides
+
+  bool is_interaction() const { return conditions.size() > 2; }
+};
+
+struct StudyDifference : StudyEstimate {
+  double p_of_holm = NAN;
 };
 
 // One quantity of one class.
 struct StudyMeasure {
   std::string key;  // kShareOfArea, kShareOfImages, or one of kSizeMeasures
   std::string words;
-  std::size_t number;                 // of the class
-  std::string unit{};                 // as in the titles of columns; empty for a share or a ratio
-  std::optional<std::size_t> size{};  // its place in kSizeMeasures
-  double indented = 0;                // as in RegionSizes; the most in any condition
-  std::string verdict = "untested";   // as SizeVerdict::grade(), or "corrected"
+  std::size_t number;                  // of the class
+  std::string unit{};                  // as in the titles of columns; empty for a share or a ratio
+  std::optional<std::size_t> size{};   // its place in kSizeMeasures
+  double indented = 0;                 // as in RegionSizes; the most in any condition
+  bool has_heavy_weights = false;      // that decide it in any condition
+  bool is_reported = true;             // in plots, warnings and Methods
+  std::vector<StudyEstimate> means{};  // by condition
+  std::vector<StudyDifference> differences{};  // by comparison
+  std::string verdict = "untested";            // as SizeVerdict::grade(), or "corrected"
   std::string reason{};
   std::string deviation{};  // from held-out masks: as SizeVerdict::deviation(), or in points
 };
 inline constexpr const char *kShareOfArea = "share", *kShareOfImages = "image_share";
 
 struct StudyCount {
-  std::size_t drawn = 0, named = 0, needed = 0;
+  std::size_t drawn = 0, named = 0;
+  std::size_t needed = 0, next = 0;  // in all, and before the next evaluation
   bool corrects = false;
 };
 
 struct Study {
   StudyOptions options;  // with the names and the classes to leave out, even if none were given
   std::vector<MeasuredResult> results{};  // their images have moved into the conditions
-  std::vector<Condition> conditions{};    // the reference first
+  std::vector<Factor> factors{};          // one or two
+  std::vector<Condition> conditions{};    // in the order of their levels
+  std::vector<Comparison> comparisons{};
   std::vector<StudyMeasure> measures{};
   std::string length{};       // the unit, "um" or "px"; empty if no regions are measured
   double least_diameter = 0;  // of a region
   StudyCount count{};
+  bool is_tested = false;               // its model, on held-out labels of two classes or more
+  std::optional<std::size_t> within{};  // the only factor whose levels share their specimens
 
   const MeasuredResult& model() const { return results.front(); }
   bool has_maps() const { return model().unit == "pixel"; }
   CountedClasses counted() const { return {model().classes, options.leave_out}; }
   // Of the measured images of one condition, or of all; ascending, each once, and 0 for unknown.
-  std::vector<double> pixel_sizes(const Condition* only = nullptr, bool unenlarged = false) const;
+  std::vector<double> pixel_sizes(PixelSizeOf size = &StudyImage::pixel_of_map,
+                                  const Condition* only = nullptr) const;
+  bool mixes_scales() const;  // in any specimen
   // Of all images that count, as a ShownImages::Entry has them.
   std::string marks() const;
   // In the order of `results`, without the images that a later result has replaced.
   std::vector<ImageTally> tallies_of_results() const;
-
-  StudyEstimate mean(const Condition& condition, std::size_t measure) const;
-  struct Comparison {
-    const Condition &condition, &reference;
-  };
-  std::vector<Comparison> comparisons() const;
-  StudyEstimate difference(const Comparison& pair, std::size_t measure) const;
+  // By specimen, equal for the same one in different conditions. Empty without pairs.
+  std::vector<std::string> identities(const Condition& condition) const;
+  // The number of the factor along the horizontal axis of a plot.
+  std::size_t across() const;
 };
 
 }  // namespace frag::trainer::studies

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A study in words: its figures as people read them, and its Methods. Pure functions.
+// A study in words: its figures as people read them. Pure functions.
 #pragma once
 
 #include <string>
@@ -10,25 +10,35 @@
 
 namespace frag::trainer::studies {
 
+inline constexpr const char* kMicrometres = "\u00b5m";
+
 // As "Area fraction (%)". Shares are shown as percentages.
-std::string title_of_measure(const StudyMeasure& measure);
+std::string title_of_measure(const Study& study, const StudyMeasure& measure);
 inline double shown_factor(const StudyMeasure& measure) {
   return measure.size ? 1 : 100;
 }
 // With at least three significant digits.
 std::string shown_number(double value);
 
-// The places of the measures of one kind, which differ in their class.
+// The same for all figures of one kind of measure.
+int decimals_of_measure(const Study& study, const StudyMeasure& measure);
+std::string with_decimals(double value, int decimals);
+std::string text_of_p(double p);
+// From A to Z, and then AA.
+std::string letter_of_panel(std::size_t number);
+// As "a, b and c".
+std::string listed_in_words(std::vector<std::string> parts);
+
+// The places of the reported measures of one kind, which differ in their class.
 using MeasureKind = std::vector<std::size_t>;
 std::vector<MeasureKind> kinds_of_measures(const Study& study);
 
-// The mean of each condition, and then each difference: its name, value, interval and specimens.
-std::vector<std::vector<std::string>> rows_of_measure(const Study& study, std::size_t measure);
+// The mean of each condition, and then each difference. The first row has the titles.
+std::vector<std::vector<std::string>> rows_of_measure(const Study& study,
+                                                      const StudyMeasure& measure);
 
 // Empty without maps.
 std::string advice_on_points(const Study& study);
-// Two paragraphs, on the model and on the measurement, and then the references.
-std::vector<std::string> methods_of_study(const Study& study);
 // For the terminal.
 std::string summary_of_study(const Study& study);
 

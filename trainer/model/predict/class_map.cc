@@ -206,17 +206,14 @@ std::int64_t text_width(const Picture& picture, const std::vector<Overlay::Line>
 
 }  // namespace
 
-void draw_scale_bar(Canvas& canvas, std::int64_t baseline, std::int64_t width, double micrometres) {
-  constexpr std::int64_t kThickness = 8;
+ScaleBar::ScaleBar(std::int64_t width, double micrometres) {
   const double power = std::pow(10, std::floor(std::log10(micrometres / 4)));
   const double room = micrometres / 4 / power, length = power * (room >= 5 ? 5 : room >= 2 ? 2 : 1);
-  const std::int64_t pixels = std::llround(static_cast<double>(width) * length / micrometres);
+  pixels = std::llround(static_cast<double>(width) * length / micrometres);
   const auto [unit, name] = length >= 1000 ? std::pair(1000.0, " mm")
                             : length >= 1  ? std::pair(1.0, " \u00b5m")
                                            : std::pair(0.001, " nm");
-  canvas.rectangle(kMargin, baseline - kThickness - 2, pixels, kThickness, kInk);
-  canvas.text(kMargin + pixels + 10, baseline,
-              shortest_text(static_cast<float>(length / unit)) + name, kInk, kTextScale);
+  text = shortest_text(static_cast<float>(length / unit)) + name;
 }
 
 Overlay overlay_of_classes(const Picture& picture, const PicturePrediction& prediction,
@@ -282,7 +279,10 @@ Image draw_map(const Picture& picture, const Overlay& overlay) {
                height);
   std::int64_t y = height + kMargin + kSwatch;
   if (size > 0) {
-    draw_scale_bar(canvas, y, width, size * static_cast<double>(picture.tiling.width()));
+    constexpr std::int64_t kThickness = 8;
+    const ScaleBar bar(width, size * static_cast<double>(picture.tiling.width()));
+    canvas.rectangle(kMargin, y - kThickness - 2, bar.pixels, kThickness, kInk);
+    canvas.text(kMargin + bar.pixels + 10, y, bar.text, kInk, kTextScale);
     y += kLine;
   }
   canvas.text(kMargin, y, picture.name, kInk, kTextScale);

@@ -52,9 +52,14 @@ std::string share_text(double share);
 // `image` as RGB, with each pixel tinted by its class. A number beyond the classes stays clear.
 Image with_classes(const Image& image, const Image& numbers, const std::vector<Colour>& colours);
 
-// At the left margin, for an image that is `width` pixels and that many micrometres wide. It is 1,
-// 2 or 5 times a power of ten long, and at most a quarter of that.
-void draw_scale_bar(Canvas& canvas, std::int64_t baseline, std::int64_t width, double micrometres);
+// For an image that is `width` pixels and that many micrometres wide. It is 1, 2 or 5 times a power
+// of ten long, and at most a quarter of that.
+struct ScaleBar {
+  ScaleBar(std::int64_t width, double micrometres);
+
+  std::int64_t pixels;
+  std::string text;
+};
 
 // The evidence for the image's class in its colour, the more opaque the stronger. `maps` are for
 // the fragments of the first angle.

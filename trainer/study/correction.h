@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The area fractions of the specimens of one condition, corrected by their points. Pure functions;
+// docs/reference/studies.md gives the reasons.
+#pragma once
+
+#include <vector>
+
+#include "trainer/evaluation/point_count/point_count.h"
+#include "trainer/study/statistics.h"
+
+namespace frag::trainer::studies {
+
+// A mapped class with fewer named points in a condition is corrected only in part.
+inline constexpr double kLeastPointsOfClass = 5;
+
+struct CountedSpecimen {
+  std::vector<double> mapped;        // the share of each class in its maps
+  std::vector<CountedPoint> points;  // at least one, in the order of their draw
+};
+
+// By class. A specimen is corrected by the mistakes of the whole condition, and by its own only as
+// far as the specimens differ in them by more than chance.
+std::vector<SpecimenValues> corrected_by_points(const std::vector<CountedSpecimen>& specimens,
+                                                const CountedClasses& counted = {});
+
+}  // namespace frag::trainer::studies
