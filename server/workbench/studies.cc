@@ -66,14 +66,20 @@ Words command_of_study(const Project& project, const Json& asked, const Task& ta
       add("exclude", join({name, image}, "/"));
   }
   if (asked.contains("table")) add("table", dropped_table(project, asked["table"]));
-  for (const char* key : {"specimen", "condition", "columns", "reference", "title"})
+  for (const char* key :
+       {"specimen", "condition", "columns", "reference", "title", "within", "axis"})
     add(key, json_get_or(asked, key, std::string(), "study"));
   for (const char* key : {"points", "margin", "min_diameter"}) {
     if (json_get_or(asked, key, 0.0, "study") != 0) add(key, asked[key].dump());
   }
-  for (const std::string& name : json_get_or(asked, "leave_out", Words(), "study"))
-    add("leave_out", name);
-  if (json_get_or(asked, "paired", false, "study")) options.emplace_back("--paired");
+  for (const char* key : {"leave_out", "factor", "order", "rename", "report"}) {
+    for (const std::string& value : json_get_or(asked, key, Words(), "study")) add(key, value);
+  }
+  for (const auto& [key, flag] : {std::pair{"paired", "--paired"},
+                                  {"unweighted", "--unweighted"},
+                                  {"show_images", "--show-images"}}) {
+    if (json_get_or(asked, key, false, "study")) options.emplace_back(flag);
+  }
   words.insert(words.end(), options.begin(), options.end());
   return words;
 }

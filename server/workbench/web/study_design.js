@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The specimen and the condition of each image of a study: where they can be, and what follows.
-// `from` has the choices for "specimen" and "condition", each with an `expression` or a `column`,
-// and for the `rows` of a table the column of the `image` or of the `specimen`.
+// `from` has the choices for "specimen", "condition" and any "second" factor, each with an
+// `expression` or a `column`, and for the `rows` of a table the column of the `image` or of the
+// `specimen`.
 import { $, make } from "./asking.js";
 import { in_name, pattern_of } from "./label_choices.js";
 import { count_of, option, some_of, sorted_into } from "./words.js";
@@ -65,24 +66,44 @@ export function design_by_table(titles, from) {
   };
 }
 
-const uses_table = (from) => ROLES.some((role) => from[role]?.column);
+const factors_in = (from) =>
+  [from.condition, from.second].filter((one) => one?.expression ?? one?.column);
+export const has_columns = (from) => factors_in(from).some((one) => one.column);
+const uses_table = (from) => has_columns(from) || Boolean(from.specimen?.column);
+
+// As the command knows them; none unless there are two.
+export const titles_of_factors = (from) =>
+  factors_in(from).length < 2
+    ? []
+    : factors_in(from).map((one, i) => one.column ?? `Factor ${i + 1}`);
 
 // The keys of the task.
 export function options_of_design({ from, table }) {
-  const options = { specimen: from.specimen?.expression, condition: from.condition?.expression };
+  const factors = factors_in(from);
+  const only = factors.length === 1 ? factors[0] : {};
+  const options = { specimen: from.specimen?.expression, condition: only.expression };
+  if (factors.length > 1)
+    options.factor = titles_of_factors(from).map(
+      (title, i) => factors[i].column ?? `${title}=${factors[i].expression}`,
+    );
   if (!uses_table(from)) return options;
   const { image = "", specimen = from.specimen?.column ?? "" } = from.rows ?? {};
-  const columns = `image=${image},specimen=${specimen},condition=${from.condition?.column ?? ""}`;
+  const columns = `image=${image},specimen=${specimen},condition=${only.column ?? ""}`;
   return { ...options, table, columns };
 }
 
 // The images with their `specimen` and `condition`, which are undefined if they are not found.
 export function preview(from, images) {
-  const [specimens, conditions] = ROLES.map((role) => {
-    if (from[role]?.expression) return values_by(from[role].expression, images);
-    return images.map(() => from[role] && (from[role].column ? "(from the table)" : "all"));
+  const values_of = (choice) => {
+    if (choice?.expression) return values_by(choice.expression, images);
+    return images.map(() => choice && (choice.column ? "(from the table)" : "all"));
+  };
+  const specimens = values_of(from.specimen);
+  const levels = (factors_in(from).length ? factors_in(from) : [from.condition]).map(values_of);
+  return images.map((one, i) => {
+    const own = levels.map((values) => values[i]);
+    return { ...one, specimen: specimens[i], condition: own.every(Boolean) ? own.join("/") : "" };
   });
-  return images.map((one, i) => ({ ...one, specimen: specimens[i], condition: conditions[i] }));
 }
 
 const is_excluded = ({ image, result }) => result.exclude.includes(image);
@@ -117,6 +138,7 @@ export function show_choices({ from, table }, images) {
   const each = ["Each file is a specimen", { expression: "^(.*?)(?:#[#0-9,]*)?$" }];
   fill_choices("specimen", from.specimen, [...both, each]);
   fill_choices("condition", from.condition, [...both, ["There is only one condition", {}]]);
+  fill_choices("second", from.second ?? {}, [["There is none", {}], ...both]);
   fill_choices("rows", from.rows, [
     ...columns("Images, named in", "image"),
     ...(from.specimen?.column ? [] : columns("Specimens, named in", "specimen")),
@@ -125,19 +147,27 @@ export function show_choices({ from, table }, images) {
   $("study-table").textContent = table ? `Replace ${table.name} …` : "Use a table …";
 }
 
-function list_of_images(images, changed) {
+function exclude({ image, result }, is_out) {
+  result.exclude = result.exclude.filter((name) => name !== image);
+  if (is_out) result.exclude.push(image);
+}
+
+// The cells of a specimen and of its images, each with a tick.
+function cells_of_specimen(images, changed) {
+  const name = images[0].specimen || "none";
+  const whole = make("input", { type: "checkbox", "aria-label": `Use the specimen ${name}` });
   const summary = make("summary");
   const count = () => {
     const out = images.filter((one) => one.left_out || is_excluded(one)).length;
     summary.textContent = count_of(images.length - out, "image") + (out ? `, ${out} left out` : "");
+    whole.checked = out < images.length;
   };
   const line = (one) => {
     const { image, result, left_out } = one;
     const box = make("input", { type: "checkbox", value: image });
     Object.assign(box, { checked: !left_out && !is_excluded(one), disabled: Boolean(left_out) });
     box.onchange = () => {
-      result.exclude = result.exclude.filter((name) => name !== image);
-      if (!box.checked) result.exclude.push(image);
+      exclude(one, !box.checked);
       count();
       changed();
     };
@@ -145,8 +175,14 @@ function list_of_images(images, changed) {
   };
   const details = make("details", {}, summary);
   details.addEventListener("toggle", () => details.append(...images.map(line)), { once: true });
+  whole.onchange = () => {
+    for (const one of images) if (!one.left_out) exclude(one, !whole.checked);
+    for (const box of details.querySelectorAll("input:enabled")) box.checked = whole.checked;
+    count();
+    changed();
+  };
   count();
-  return details;
+  return [make("td", {}, make("label", { class: "tick" }, whole, name)), make("td", {}, details)];
 }
 
 // A row per specimen. `changed` is called when an image is left out or taken back.
@@ -154,9 +190,8 @@ export function show_assignment(assigned, changed) {
   const cell = (name) => (name ? make("td", {}, name) : make("td", { class: "soft" }, "none"));
   const specimens = sorted_into(assigned, (one) => `${one.condition ?? ""}\n${one.specimen ?? ""}`);
   $("study-assignment").replaceChildren(
-    ...[...specimens.values()].map((own) => {
-      const images = make("td", {}, list_of_images(own, changed));
-      return make("tr", {}, cell(own[0].condition), cell(own[0].specimen), images);
-    }),
+    ...[...specimens.values()].map((own) =>
+      make("tr", {}, cell(own[0].condition), ...cells_of_specimen(own, changed)),
+    ),
   );
 }

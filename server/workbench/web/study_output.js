@@ -14,21 +14,39 @@ const MAIN_FILES = {
   "plot.svg": "Plot",
   "figure.png": "Figure",
   "methods.txt": "Methods",
+  "captions.txt": "Captions",
 };
 
 export const file_of_study = ({ number }, name) => work_file(`studies/${number}/study/${name}`);
 
 const is_share = ({ measure }) => measure.endsWith("share");
 
+// A study of 0.6.0 has no titles, decimals, p-values and captions until it is evaluated again.
 function title_of(measure) {
   const unit = is_share(measure) ? "%" : UNITS[measure.unit];
-  return capitalised(measure.name) + (unit ? ` (${unit})` : "");
+  return measure.title ?? capitalised(measure.name) + (unit ? ` (${unit})` : "");
 }
 
 function figure_text(measure, value) {
   if (value === null) return "–";
-  const shown = is_share(measure) ? 100 * value : value;
-  return Math.abs(shown) >= 100 ? Math.round(shown).toLocaleString("en") : shown.toPrecision(3);
+  const digits = measure.decimals ?? 2;
+  const form = { minimumFractionDigits: digits, maximumFractionDigits: digits };
+  return (is_share(measure) ? 100 * value : value).toLocaleString("en", form);
+}
+
+function p_text(p) {
+  if (typeof p !== "number") return "";
+  if (p < 0.001) return "<0.001";
+  return p < 0.05 && p.toFixed(3) === "0.050" ? "<0.050" : p.toFixed(3);
+}
+
+const reported = ({ measures }) => measures.filter((one) => one.reported !== 0);
+
+function show_picture(study, found, file, picture, caption) {
+  $(picture).parentElement.hidden = !found.files.includes(file);
+  if (found.files.includes(file))
+    $(picture).src = `${file_of_study(study, file)}?at=${found.loaded}`;
+  $(caption).textContent = found.captions?.find((one) => one.file === file)?.caption ?? "";
 }
 
 // The first `names` columns are text.
@@ -42,13 +60,17 @@ function table_of(titles, rows, names = 1) {
 
 function section_of_class({ conditions, differences }, measure) {
   const text = (value) => figure_text(measure, value);
+  const is_own = (row) => row.measure === measure.measure && row.class === measure.class;
+  const tests = Math.min(2, differences.filter(is_own).length);
+  const titles = ["Condition", "Mean", "95 % interval", "n", ...["p", "p (Holm)"].slice(0, tests)];
   const rows = [...conditions, ...differences]
-    .filter((row) => row.measure === measure.measure && row.class === measure.class)
+    .filter(is_own)
     .map((row) => [
       row.reference ? `${row.condition} minus ${row.reference}` : row.condition,
       text(row.reference ? row.difference : row.mean),
       row.low === null ? "none" : `${text(row.low)} to ${text(row.high)}`,
       row.specimens,
+      ...[row.p, row.p_holm].slice(0, tests).map(p_text),
     ]);
   const grade = { "data-grade": GRADES[measure.verdict] ?? "unknown" };
   return make(
@@ -56,15 +78,15 @@ function section_of_class({ conditions, differences }, measure) {
     {},
     make("h3", {}, measure.class),
     make("p", grade, make("b", {}, measure.verdict), ` (${measure.reason})`),
-    table_of(["Condition", "Mean", "95 % interval", "Specimens"], rows),
+    table_of(titles, rows),
   );
 }
 
 function show_measure(study, found) {
   const key = $("study-measure").value;
-  const measures = found.measures.filter((one) => one.measure === key);
-  const plot = measures[0] === found.measures[0] ? "plot.svg" : `plot-${key}.svg`;
-  $("study-plot").src = `${file_of_study(study, plot)}?at=${found.loaded}`;
+  const measures = reported(found).filter((one) => one.measure === key);
+  const plot = found.files.find((file) => file === `plot-${key}.svg`) ?? "plot.svg";
+  show_picture(study, found, plot, "study-plot", "study-caption");
   $("study-classes").replaceChildren(...measures.map((one) => section_of_class(found, one)));
   const titles = ["Condition", "Specimen", "Images", "Unfamiliar", "Left out"];
   const rows = found.specimens.map((row) => [
@@ -91,12 +113,13 @@ export function files_of_study(study, { files }) {
 }
 
 export function show_output(study, found) {
-  const kinds = new Map(found.measures.map((one) => [one.measure, title_of(one)]));
+  const kinds = new Map(reported(found).map((one) => [one.measure, title_of(one)]));
   const before = $("study-measure").value;
   $("study-measure").replaceChildren(...[...kinds].map((pair) => option(...pair)));
   if (kinds.has(before)) $("study-measure").value = before;
   $("study-measure").onchange = () => show_measure(study, found);
   show_measure(study, found);
+  show_picture(study, found, "figure.png", "study-figure", "study-legend");
   $("study-notes").replaceChildren(
     ...found.warnings.map((text) => make("li", { class: "bad" }, for_study(text))),
     ...found.notes.map((text) => make("li", {}, for_study(text))),

@@ -22,19 +22,23 @@ import {
 import { has_old_scale } from "./result_options.js";
 import {
   design_by_table,
+  has_columns,
   lack_of_design,
   options_of_design,
   preview,
   show_assignment,
   show_choices,
+  titles_of_factors,
   usual_design,
 } from "./study_design.js";
 import { file_of_study, files_of_study, show_output } from "./study_output.js";
+import { KEYS_OF_PAPER, show_paper } from "./study_paper.js";
 import { running, start_task } from "./task.js";
 import { is_shown, show_view } from "./views.js";
 import { button, count_of, is_confirmed, list_button, option, refill } from "./words.js";
 
-const FIRST_POINTS = 600; // after these, the estimate of the needed ones is much better
+const KEYS = ["title", "model", "results", "from", "reference", "paired", "leave_out", "points"];
+KEYS.push("margin", "min_diameter", "unweighted", ...KEYS_OF_PAPER);
 
 let draft = null; // the keys of the task, as the person has chosen them so far
 let records = [], // the result.json of each of its results
@@ -65,10 +69,9 @@ function join(result) {
 }
 
 function keys_of_task() {
-  const { title, model, results, from, reference, paired, leave_out } = draft;
-  const { points, margin, min_diameter } = draft;
-  const keys = { title, model, results, from, reference, paired, leave_out, points, margin };
-  return { ...keys, min_diameter, ...options_of_design(draft) };
+  const within = draft.paired ? draft.within : undefined;
+  const keys = Object.fromEntries(KEYS.map((key) => [key, draft[key]]));
+  return { ...keys, within, ...options_of_design(draft) };
 }
 
 const is_current = (study = stored()) =>
@@ -114,6 +117,11 @@ export const entries_of_study = () =>
 function show_state() {
   $("study-output").hidden = !is_current();
   tell("progress");
+}
+
+function touch() {
+  draft.is_touched = true;
+  show_state();
 }
 
 const change = (edit) =>
@@ -171,14 +179,32 @@ function assigned_images() {
 
 const left_out_classes = () => [...new Set(records.flatMap((one) => one.leave_out))];
 
+// By their original names, which renaming does not change.
+function conditions_found() {
+  const names = new Set(found.images.map((one) => one.condition));
+  if (!found.factors) return [...names].map((name) => [name, name]);
+  const [first, second = [undefined]] = found.factors.map((one) => one.levels);
+  const joined = (levels, key) => levels.map((one) => one[key]).join("/");
+  return first
+    .flatMap((one) => second.map((other) => (other ? [one, other] : [one])))
+    .map((levels) => [joined(levels, "original"), joined(levels, "name")])
+    .filter(([, name]) => names.has(name));
+}
+
 function show_comparison(assigned) {
   const is_read = found && is_same(stored().from, draft.from);
-  const named = draft.from.condition?.column ? (is_read ? found.images : []) : assigned;
-  const names = new Set([...named.map((one) => one.condition), draft.reference].filter(Boolean));
+  const previewed = has_columns(draft.from) ? [] : assigned.map((one) => one.condition);
+  const names = new Map(is_read ? conditions_found() : previewed.map((name) => [name, name]));
+  if (!names.has(draft.reference)) names.set(draft.reference, draft.reference);
   $("study-reference").replaceChildren(
     option("", "None: each with each"),
-    ...[...names].map((name) => option(name)),
+    ...[...names].filter(([value]) => value).map((pair) => option(...pair)),
   );
+  const titles = titles_of_factors(draft.from);
+  const title_of = (title, i) => option(title, is_read ? found.factors[i].title : title);
+  $("study-within").replaceChildren(option("", "Both factors"), ...titles.map(title_of));
+  $("study-within").parentElement.hidden = !draft.paired || !titles.length;
+  show_paper(draft, is_read ? found : null, change, touch);
   const { classes = [], unit } = records[0] ?? {};
   const usual = left_out_classes();
   const out = draft.leave_out?.length ? draft.leave_out : usual;
@@ -220,17 +246,14 @@ function show() {
     : "";
   const assigned = assigned_images();
   show_choices(draft, images);
-  show_assignment(assigned, () => {
-    draft.is_touched = true;
-    show_state();
-  });
+  show_assignment(assigned, touch);
   show_comparison(assigned);
   if (found) {
     show_output(stored(), found);
     $("study-advice").textContent = found.count.advice;
     $("study-points").min = found.specimens.length;
     $("study-margin").value = draft.margin ?? 2;
-    $("study-points").value = draft.points ?? Math.min(found.count.needed, FIRST_POINTS);
+    $("study-points").value = draft.points ?? found.count.next ?? found.count.needed;
   }
   show_state();
 }
@@ -318,12 +341,18 @@ export async function update_study({ kind, number }) {
   if (counts_next && is_shown("study")) await open_count();
 }
 
+function forget_conditions() {
+  for (const key of ["reference", "within", "rename", "order", "axis"]) delete draft[key];
+}
+
 async function take_table(files) {
   const [{ name }] = files;
   const { upload: number } = await upload(files);
   const titles = await get_json(`v1/uploads/${number}/columns?${new URLSearchParams({ name })}`);
-  if (!is_same(titles, draft.table?.titles))
-    Object.assign(draft, { from: design_by_table(titles, draft.from), reference: undefined });
+  if (!is_same(titles, draft.table?.titles)) {
+    draft.from = design_by_table(titles, draft.from);
+    forget_conditions();
+  }
   draft.table = { upload: number, name, titles };
 }
 
@@ -351,11 +380,11 @@ export function start_study_view() {
     const key = { checkbox: "checked", number: "valueAsNumber" }[field.type] ?? "value";
     field.onchange = () => change(() => (draft[field.dataset.study] = field[key] || undefined));
   }
-  for (const key of ["specimen", "condition", "rows"])
+  for (const key of ["specimen", "condition", "second", "rows"])
     $(`study-${key}`).onchange = ({ target }) =>
       change(() => {
         draft.from[key] = target.value ? JSON.parse(target.value) : undefined;
-        if (key === "condition") delete draft.reference;
+        if (key === "condition" || key === "second") forget_conditions();
       });
   when_chosen($("study-table"), $("study-table-input"), use_table);
   $("study-model").onchange = () => change(take_model);

@@ -117,8 +117,41 @@ def compare_with_command(page, work):
     assert "12 random points" in page.export("study-report-html").read_text()
     mean, low, high = (100 * found["differences"][0][key] for key in ("difference", "low", "high"))
     shown = page.each("#study-classes > :first-child tr:last-child td")
-    assert shown == ["aged minus cast", f"{mean:#.3g}", f"{low:#.3g} to {high:#.3g}", "6"], shown
+    digits, p = found["measures"][0]["decimals"], found["differences"][0]["p"]
+    figures = [f"{mean:.{digits}f}", f"{low:.{digits}f} to {high:.{digits}f}", "6", f"{p:.3f}"]
+    assert shown == ["aged minus cast", *figures], shown
     assert page.each("#study-plot", "one.naturalWidth > 0") == [True]
+
+
+def prepare_the_paper(page, work):
+    """Each field is taken for a treatment of its specimen."""
+    page.choose("#study-second", "Word 3 ")
+    page.click("[data-study=paired]")
+    page.choose("#study-within", "Factor 2")
+    evaluate(page)
+    for key, name in ("Factor 2", "Dose"), ("Factor 2:1", "5 uM"), ("Factor 1:aged", MARKUP):
+        page.tab.value(f"""Object.assign(document.querySelector("[data-name='{key}']"),
+            {{value: {json.dumps(name)}}}).dispatchEvent(new Event("change"))""")
+    page.click("[data-raise='Factor 1:cast']")
+    page.wait_for("[data-raise='Factor 1:cast']:disabled")
+    page.click("#study-reported [value='share:dark']")
+    page.choose("#study-axis", "On a linear")
+    page.click("[data-study=show_images]")
+    page.click("[aria-label='Use the specimen s2']")
+    evaluate(page)
+    page.screenshots("study-paper")
+    found = json.loads((work / "studies/1/study/study.json").read_text())
+    names = [f"{heat}/{dose}" for heat in ("cast", MARKUP) for dose in ("0", "5 uM")]
+    assert page.each("#study-classes td:first-child")[:4] == names
+    assert page.each("#study-classes h3") == ["dark"] and "s2 (cast/0)" in found["methods"]
+    assert found["differences"][4]["test"] == "mixed"
+    assert "Dose (uM)" in page.download("#study-plot-svg").read_text()
+    assert "faint points" in page.text("#study-caption")
+    page.click("[aria-label='Use the specimen s2']")
+    page.click("#study-reset")
+    page.click("[data-study=paired]")
+    page.choose("#study-second", "There is none")
+    evaluate(page)
 
 
 def use_names_and_a_table(page):
@@ -180,6 +213,7 @@ def main(lab):
         join_deliveries(page, work)
         count(page, own)
         compare_with_command(page, work)
+        prepare_the_paper(page, work)
         use_names_and_a_table(page)
         change_classes_and_scale(page, own, work)
         page.close()
