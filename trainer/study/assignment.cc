@@ -127,6 +127,7 @@ class Assignment {
   // WT/drug/mouse1 and KO/drug/mouse1 may be two mice. They stay apart unless the user has named
   // the specimens.
   void treat_namesakes(std::vector<StudyImage>& images) const {
+    warn_of_folders_above_factors(images);
     if (levels_ == 0) return warn_of_stated_namesakes(images);
     std::map<std::pair<std::string, std::string>, std::set<std::string>> of_specimens;
     std::map<std::string, std::set<std::string>> of_conditions;
@@ -296,6 +297,21 @@ class Assignment {
     if (rule.captures() > 1)
       tell_note("only one pair of brackets counts in " + spelled(option) +
                 "; to join two parts of a name, put one pair around both");
+  }
+
+  void warn_of_folders_above_factors(const std::vector<StudyImage>& images) const {
+    std::map<std::string, std::set<std::string>> paths;  // by condition
+    for (const StudyImage& image : images) {
+      if (!image.left_out.empty() || folders_of_factors_ == 0) continue;
+      std::vector<std::string> folders = folders_of(image);
+      folders.resize(folders.size() - levels_);
+      std::set<std::string>& own = paths[image.condition];
+      if (own.insert(join(folders, "/")); own.size() > 1)
+        return tell_warning(
+            {"namesakes",
+             "the folders " + some_of(own) + " count as one condition",
+             {"if they are two, give each level of folders its own " + spelled("--factor")}});
+    }
   }
 
   // An expression stands, but it may have missed a part of the names. What recurs before the

@@ -95,17 +95,18 @@ const char* test_of(const Comparison& comparison, const StudyEstimate& differenc
   return difference.groups == 1 ? "paired" : "mixed";
 }
 
-std::vector<std::string> missing_specimens(const Study& study) {
+std::vector<std::string> missing_specimens(const Study& study, bool excluded) {
   std::vector<std::string> all;
   for (const Condition& condition : study.conditions) {
     const std::vector<std::string> own = study.identities(condition);
     std::set<std::string> names;
     for (const Specimen& one : condition.specimens) {
-      if (one.images == 0) names.insert(one.name);
+      if (one.images == 0 && excluded == std::ranges::any_of(one.members, &StudyImage::is_excluded))
+        names.insert(one.name);
     }
     for (const Condition& other : study.conditions) {
       const std::vector<std::string> theirs = study.identities(other);
-      if (std::ranges::find_first_of(own, theirs) == own.end()) continue;
+      if (excluded || std::ranges::find_first_of(own, theirs) == own.end()) continue;
       for (std::size_t i = 0; i < theirs.size(); ++i) {
         if (std::ranges::count(own, theirs[i]) == 0) names.insert(other.specimens[i].name);
       }

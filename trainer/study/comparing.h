@@ -20,7 +20,7 @@ void compare_conditions(Study& study);
 const char* test_of(const Comparison& comparison, const StudyEstimate& difference);
 
 // The specimens that have no measured image in a condition which lists them or pairs them, as
-// "p6 (after)".
-std::vector<std::string> missing_specimens(const Study& study);
+// "p6 (after)": either those that the user has `excluded`, or the others.
+std::vector<std::string> missing_specimens(const Study& study, bool excluded);
 
 }  // namespace frag::trainer::studies

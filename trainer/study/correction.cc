@@ -74,7 +74,8 @@ class Departures {
   const ByClass& mean(std::size_t specimen) const { return means_[specimen]; }
   double credibility(std::size_t specimen) const {
     const double own = between_ * counts_[specimen];
-    return own > 0 ? own / (own + within_) : 0;
+    const double points = abs(means_[specimen]).max() * counts_[specimen];  // one may be a slip
+    return own > 0 && points > 1 ? own / (own + within_) * (1 - 1 / points) : 0;
   }
 
  private:

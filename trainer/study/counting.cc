@@ -179,6 +179,7 @@ class StudyCounting {
       if (one.specimen->points.size() != one.turn) continue;
       one.specimen->points.push_back({one.drawn.predicted, named_.points[found->second].named});
       ++study_.count.named;
+      if (!one.specimen->points.back().named) ++study_.count.unclear;
     }
     if (study_.count.named < named_.points.size())
       (2 * study_.count.named < named_.points.size() ? tell_warning : tell_note)(
@@ -326,14 +327,14 @@ class StudyCounting {
         if (reach.low + reach.high <= 4 * margin &&
             (static_cast<double>(hits) >= kLeastPointsOfClass || most < margin))
           continue;
-        return tell_warning(
-            {"few_points",
-             "the points are too few to correct the area fractions well: in " +
-                 in_quotes(condition.name) + ", " + format_count(hits) +
-                 " of them lie in the mapped " + in_quotes(study_.model().classes[number]) +
-                 ", whose mean they leave uncertain by \u00b1" +
-                 format_fixed(50 * (reach.low + reach.high), 1) + " percentage points",
-             {"draw more with {}", {{"points"}}}});
+        return tell_warning({"few_points",
+                             "the points are too few to correct the area fractions well: in " +
+                                 in_quotes(condition.name) + ", the map of " +
+                                 in_quotes(study_.model().classes[number]) + " has " +
+                                 count_of(hits, "point") + ", and its mean is uncertain by \u00b1" +
+                                 format_fixed(50 * (reach.low + reach.high), 1) +
+                                 " percentage points",
+                             {"draw more with {}", {{"points"}}}});
       }
     }
   }

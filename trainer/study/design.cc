@@ -99,7 +99,7 @@ bool exclude_image(std::vector<StudyImage>& images, const std::string& name,
     throw Error(Errc::usage, spelled("--exclude") + ": " + std::to_string(count) +
                                  " images are named " + in_quotes(name) +
                                  "; write it as RESULT/IMAGE");
-  if (count == 1) std::ranges::find_if(images, is_meant)->left_out = kExcluded;
+  if (count == 1) std::ranges::find_if(images, is_meant)->exclude();
   return count == 1;
 }
 
@@ -118,7 +118,7 @@ void exclude_specimen(std::vector<StudyImage>& images, const std::string& name,
                                                   : full;
     if (name != one.specimen && name != full && name != identity) continue;
     found.insert(identity);
-    one.left_out = kExcluded;
+    one.exclude();
   }
   if (found.empty())
     throw Error(Errc::usage,
@@ -238,24 +238,26 @@ void check_pairs(const Study& study) {
                 "leave out " +
                     spelled(study.within ? "--within" : "--paired"));
   for (const auto& [name, own] : conditions_of) {
-    const auto differs = [&first = *own.front(), &last = *own.back()](std::size_t f) {
-      return first.levels[f] != last.levels[f];
+    const auto differs = [&all = own](std::size_t f) {
+      return std::ranges::any_of(
+          all, [&](const Condition* one) { return one->levels[f] != all[0]->levels[f]; });
     };
     if (study.options.paired && study.factors.size() > 1 && differs(0) && differs(1)) {
       tell_warning({"namesakes",
-                    in_quotes(name) + " counts as one specimen in " + own.front()->name + " and " +
-                        own.back()->name,
+                    in_quotes(name) + " counts as one specimen across both factors",
                     {"if only one factor varies within a specimen, name it with " + pairing}});
       break;
     }
   }
-  if (const std::vector<std::string> missing = missing_specimens(study); !missing.empty())
+  if (const std::vector<std::string> missing = missing_specimens(study, false); !missing.empty())
     tell_warning(
         {"missing_specimens",
          "these specimens have no measured image" +
              std::string(study.options.paired ? ", so each comparison uses its complete pairs: "
                                               : ": ") +
              one_line(join(missing, ", "), 600)});
+  if (const std::vector<std::string> excluded = missing_specimens(study, true); !excluded.empty())
+    tell_note("these specimens are excluded: " + one_line(join(excluded, ", "), 600));
 }
 
 void compare_tallies(const Study& study, std::size_t ImageTally::*count, const std::string& words) {
@@ -341,6 +343,10 @@ Study design_study(StudyOptions options) {
   if (study.pixel_sizes().empty())
     throw Error(Errc::usage, spelled("--exclude") + " leaves no image");
   study.comparisons = comparisons_of(study);
+  if (study.comparisons.empty() && study.conditions.size() > 1)
+    tell_warning(
+        "nothing is compared, since all conditions differ in both factors; make one factor of "
+        "them");
   check_specimens(study);
   check_pairs(study);
   find_mixed_specimens(study);

@@ -185,7 +185,7 @@ void DesignTable::assign(StudyImage& image, const std::string& file) {
     throw Error(Errc::bad_input, name_ + " has no row for " + in_quotes(key) + "; add one");
   const LabelRow& row = *found->second;
   unused_.erase(row.line);
-  if (image.left_out.empty()) image.left_out = row.not_used;
+  if (image.left_out.empty() && !row.not_used.empty()) image.exclude(row.not_used);
   if (has_specimens()) image.specimen = joined(row, kSpecimen);
   image.levels.resize(std::max(image.levels.size(), columns_[kCondition].size()));
   auto level = image.levels.begin();

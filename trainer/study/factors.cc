@@ -34,13 +34,16 @@ struct Quantity {
 };
 
 Quantity quantity_in(const std::string& name) {
-  static const RE2 kNumber(R"((\D*?)((?:\B-)?\d+(?:[.,]\d+)?(?:[eE][-+]?\d+)?)[ _]?(\D*))");
+  static const RE2 kNumber(
+      R"((.*?)((?:\B-)?(?:\d+(?:[.,]\d+)?|\B\.\d+)(?:[eE][-+]?\d+)?)[ _]?(\D*))");
   static const RE2 kPrefixed("([pnu\u00b5\u03bcmk]?)((?:M|mol|[glLms]|Gy|Pa|V|A|Hz)(?:[/ _].*)?)");
   static const std::map<std::string, double> kPrefixes{
       {"p", 1e-12},     {"n", 1e-9}, {"u", 1e-6}, {"\u00b5", 1e-6},
       {"\u03bc", 1e-6}, {"m", 1e-3}, {"", 1},     {"k", 1e3}};
   static const std::map<std::string, double> kSeconds{
-      {"min", 60}, {"h", 3600}, {"hour", 3600}, {"d", 86400}, {"day", 86400}, {"week", 604800}};
+      {"sec", 1},     {"min", 60},      {"minute", 60},     {"h", 3600},
+      {"hr", 3600},   {"hour", 3600},   {"d", 86400},       {"day", 86400},
+      {"wk", 604800}, {"week", 604800}, {"month", 2629800}, {"year", 31557600}};
   Quantity made;
   std::string number, prefix, base;
   if (!RE2::FullMatch(name, kNumber, &made.series, &number, &made.unit)) return {};
@@ -179,8 +182,10 @@ class FactorArrangement {
     if (sign == std::string::npos || trimmed(text.substr(sign + 1)).empty())
       throw Error(Errc::usage, spelled("--rename") + " takes OLD=NEW, but not " + in_quotes(text));
     const std::string old = text.substr(0, sign), name = text.substr(sign + 1);
-    if (const auto factor = std::ranges::find(factors_, old, &Factor::original);
-        factor != factors_.end()) {
+    const auto is_meant = [&](const Factor& one) {
+      return old == one.original || (old == "Condition" && factors_.size() == 1);
+    };
+    if (const auto factor = std::ranges::find_if(factors_, is_meant); factor != factors_.end()) {
       factor->title = name;
     } else {
       for_levels("--rename", old, [&](Factor&, Factor::Level& level) { level.name = name; });

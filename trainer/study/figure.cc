@@ -20,19 +20,15 @@ constexpr std::int64_t kFigureWidth = 2100, kGutter = 18, kTextRow = 58;
 constexpr double kFigureLetters = 2.3;  // 8 points in print
 constexpr Colour kBlack{0, 0, 0}, kWhite{255, 255, 255};
 
-// By the area fractions, or by the measures that the user has chosen.
 const StudyImage* typical_image(const Study& study, std::size_t c) {
   const StudyImage* nearest = nullptr;
   std::pair least(true, HUGE_VAL);  // an unfamiliar image is the last resort
   for (const Specimen& specimen : study.conditions[c].specimens) {
     for (const StudyImage& image : specimen.members) {
       std::pair own(image.unfamiliar > 1, 0.0);
-      for (std::size_t m = 0; m < study.measures.size(); ++m) {
-        const StudyMeasure& one = study.measures[m];
-        const double mean = one.means[c].value, gap = std::abs(image.values[m] - mean);
-        if (study.options.report.empty() ? !one.size : one.is_reported && mean > 0)
-          own.second += std::isnan(gap) ? 1 : study.options.report.empty() ? gap : gap / mean;
-      }
+      for (std::size_t m = 0; m < study.measures.size() && !study.measures[m].size; ++m)
+        own.second += std::abs(image.values[m] - study.measures[m].means[c].value);
+      if (std::isnan(own.second)) own.second = 2;  // shares differ by no more
       if (image.left_out.empty() && own < least) std::tie(least, nearest) = std::pair(own, &image);
     }
   }
@@ -117,12 +113,21 @@ class FigureDrawing {
   };
 
   std::string caption(const std::vector<std::string>& parts) const {
+    const bool has_choice = std::ranges::any_of(study_.conditions, [](const Condition& one) {
+      return one.unfamiliar > 0 && one.unfamiliar < one.images;
+    });
     std::vector<std::string> names;
     names.reserve(outlined_.size());
     for (const std::size_t c : outlined_) names.push_back(study_.model().classes[c]);
-    return std::string(study_.conditions.size() > 1 ? "For each condition, the" : "The") +
-           " image whose " + (study_.options.report.empty() ? "area fractions" : "measurements") +
-           " were nearest to the mean" + (is_cropped_ ? ", cropped to its centre" : "") +
+    std::vector<std::string> titles;
+    titles.reserve(study_.factors.size());
+    for (const Factor& one : study_.factors) titles.push_back(one.title);
+    return (study_.conditions.size() > 1
+                ? "The panels differ in " + listed_in_words(titles) + ". Each shows the"
+                : "The panels show the") +
+           " image whose area fractions were nearest to the mean" +
+           (has_choice ? ", preferring those that resembled the training images" : "") +
+           (is_cropped_ ? ", cropped to its centre" : "") +
            ". The outlines show what was classified as " + listed_in_words(names) + "." +
            (parts.empty() ? "" : " " + join(parts, "; ") + ".");
   }

@@ -125,6 +125,9 @@ void add_doubts(StudyMeasure& measure, const Study& study) {
   doubt(has_foreign_images(study, by_area),
         "many images are unlike the training images, so label some, and train again");
   doubt(by_area && study.mixes_scales(), "a specimen mixes magnifications");
+  doubt(measure.size && study.has_oblong_pixels, "some files state pixels that are not square");
+  doubt(measure.size && measure.lacking > 0,
+        "it has no value in " + count_of(measure.lacking, "specimen"));
   doubt(measure.has_heavy_weights, "the weights of large regions decide it");
   const std::string recount = study.count.corrects ? recount_of(study, measure.number) : "";
   doubt(!recount.empty(), recount);
@@ -170,14 +173,19 @@ void judge_measures(Study& study) {
       tell_warning(
           {"weak_measures", std::string("these measurements ") + graded.second + ": " + list});
   }
+  const auto lacks_values = [](const StudyMeasure& one) { return one.size && one.lacking > 0; };
+  if (const std::string list = list_of_measures(study, lacks_values); !list.empty())
+    tell_warning({"missing_specimens",
+                  "in some specimens, the class is continuous or has no whole region, so these "
+                  "means are those of the others: " +
+                      list});
   if (const std::string list = list_of_measures(study, &StudyMeasure::has_heavy_weights);
       !list.empty())
-    tell_warning(
-        {"heavy_weights",
-         "large regions count several times, since fields at random places would often cut them, "
-         "and these weights decide " +
-             list,
-         {"if the fields were centred on their objects, give " + spelled("--unweighted")}});
+    tell_warning({"heavy_weights",
+                  "a large region has a weight for others that the edge would cut, and these "
+                  "measurements depend much on such weights: " +
+                      list,
+                  {"if the fields were centred on their objects, use " + spelled("--unweighted")}});
 }
 
 }  // namespace frag::trainer::studies

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <numbers>
-#include <set>
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/formats/csv_text.h"
@@ -114,6 +113,9 @@ class StudyMeasuring {
   void choose_length() {
     const std::vector<double> sizes = study_.pixel_sizes(&StudyImage::finest_detail);
     const auto oblong = std::ranges::find_if(images_, [](const StudyImage* one) {
+      return one->left_out.empty() && one->has_oblong_pixels && one->pixel_of_map() <= 0;
+    });
+    study_.has_oblong_pixels = std::ranges::any_of(images_, [](const StudyImage* one) {
       return one->left_out.empty() && one->has_oblong_pixels;
     });
     if (study_.has_maps() && oblong != images_.end())
@@ -248,9 +250,8 @@ class StudyMeasuring {
             return one.left_out.empty() && counted_.has(one.label);
           })));
     }
-    std::set<std::size_t> told;  // classes
     for (std::size_t m = 0; m < study_.measures.size(); ++m) {
-      const StudyMeasure& measure = study_.measures[m];
+      StudyMeasure& measure = study_.measures[m];
       SpecimenValues& own = condition.values.emplace_back();
       std::size_t missing = 0;
       for (const Specimen& specimen : condition.specimens)
@@ -258,21 +259,11 @@ class StudyMeasuring {
                        ? 1U
                        : 0U;
       if (measure.key == kShareOfImages) own.sampling = sampling_of_images(own.values, images);
-      const bool is_of_sizes =
-          measure.is_reported && measure.size > kNumberMeasure && measure.size < kInterceptMeasure;
-      if (missing == 0 || (m > 0 && !(is_of_sizes && told.insert(measure.number).second))) continue;
-      const auto measured =
-          std::ranges::count_if(own.values, [](double value) { return !std::isnan(value); });
-      const std::string where =
-          "in " + count_of(missing, "specimen") + " of " + in_quotes(condition.name);
-      const std::string cause = m == 0 ? ", there are only classes that are left out"
-                                       : ", the class " +
-                                             in_quotes(study_.model().classes[measure.number]) +
-                                             " is continuous or has no whole region";
-      const std::string means = m == 0 ? "means" : "mean sizes";
-      tell_warning(where + cause +
-                   (measured == 0 ? ", so this condition has no " + means
-                                  : ", so the " + means + " are those of the others"));
+      measure.lacking += missing;
+      if (missing > 0 && m == 0)
+        tell_warning(
+            "in " + count_of(missing, "specimen") + " of " + in_quotes(condition.name) +
+            ", there are only classes that are left out, so the means are those of any others");
     }
   }
 

@@ -43,6 +43,7 @@ class StudyMethods {
     describe_reading();
     describe_shares();
     describe_regions();
+    describe_gaps();
     describe_test_of_maps();
     describe_count();
     all.push_back(join(std::exchange(sentences_, {}), " "));
@@ -89,8 +90,8 @@ class StudyMethods {
       all.left_out += one.left_out;
       all.unfamiliar += one.unfamiliar;
     }
-    say("The classifier was applied to " + listed_in_words(parts) +
-        ", and the study was evaluated with libfrag " FRAG_VERSION ".");
+    say("The classifier of " + listed_in_words(study_.model().classes) + " was applied to " +
+        listed_in_words(parts) + ", and the study was evaluated with libfrag " FRAG_VERSION ".");
     const auto was = [&](std::size_t count) {
       return count_of(count, unit) + (count == 1 ? " was" : " were");
     };
@@ -100,10 +101,14 @@ class StudyMethods {
     std::size_t withdrawn = 0;
     for (const MeasuredResult& result : study_.results) withdrawn += result.withdrawn;
     if (withdrawn > 0) say("A further " + was(withdrawn) + " withdrawn, and so not evaluated.");
-    if (const std::vector<std::string> missing = missing_specimens(study_); !missing.empty())
-      say("No image was measured for the " +
-          std::string(missing.size() > 1 ? "specimens " : "specimen ") + listed_in_words(missing) +
-          ".");
+    for (const bool excluded : {true, false}) {
+      const std::vector<std::string> names = missing_specimens(study_, excluded);
+      const std::string list =
+          (names.size() > 1 ? "specimens " : "specimen ") + listed_in_words(names);
+      if (!names.empty())
+        say(excluded ? "This exclusion left no image of the " + list + "."
+                     : "No image was measured for the " + list + ".");
+    }
   }
 
   void describe_pixels() {
@@ -117,6 +122,8 @@ class StudyMethods {
     if (study_.pixel_sizes().front() > 0)
       say("The pixels of the images were " + stated + " wide" +
           (mapped == stated ? "." : ", and were scaled to " + mapped + " for the classifier."));
+    if (study_.has_oblong_pixels && measures_.back()->size)
+      say("Some files stated pixels that were not square, which were measured as squares.");
     if (study_.mixes_scales())
       say("Images of different magnifications were pooled within a specimen.");
   }
@@ -183,7 +190,7 @@ class StudyMethods {
           (percentiles.size() > 1 ? " are percentiles"
            : reports("d50")       ? " is the median"
                                   : " is a percentile") +
-          " of that diameter by number, in the plane of the section.");
+          " of their equivalent diameters by number, in the plane of the image.");
     if (reports("aspect_ratio"))
       say("The aspect ratio is the mean ratio of the axes of their fitted ellipses.");
     if (reports("intercept"))
@@ -193,11 +200,23 @@ class StudyMethods {
           "size.");
   }
 
+  void describe_gaps() {
+    std::map<std::pair<std::string, std::size_t>, std::vector<std::string>> gaps;
+    for (const StudyMeasure* one : measures_) {
+      if (one->lacking > 0) gaps[{name_of_class(*one), one->lacking}].push_back(one->words);
+    }
+    for (const auto& [gap, words] : gaps)
+      say("For " + gap.first + ", " + format_count(gap.second) + " of " +
+          count_of(study_.measured_specimens(), "specimen") + " had no " + listed_in_words(words) +
+          ", because the class was absent, continuous or cut by the edge, and did not count "
+          "there.");
+  }
+
   void describe_test_of_maps() {
     if (!study_.has_maps()) return;
     const Json& verdict = study_.model().verdict;
     if (study_.is_tested && verdict.value("mean_iou", Json()).is_number())
-      say("On held-out images, the maps had a mean IoU of " +
+      say("On the labelled pixels of held-out images, the maps had a mean IoU of " +
           format_fixed(verdict["mean_iou"].get<double>(), 2) + ".");
     std::vector<std::string> errors, tests, missed, untested;
     for (const StudyMeasure* one : measures_) {
@@ -227,6 +246,9 @@ class StudyMethods {
     say("The area fractions were corrected by a count of " +
         count_of(study_.count.named, "random point") +
         ", which were spread over all specimens and shown without their specimen or condition.");
+    if (study_.count.unclear > 0)
+      say("The class was unclear at " + format_count(study_.count.unclear) +
+          " of them, which widened the intervals and corrected nothing.");
     say(kMethodOfCount,
         "Angelopoulos AN, Bates S, Fannjiang C, Jordan MI, Zrnic T (2023). Prediction-powered "
         "inference. Science 382, 669-674.");
@@ -238,7 +260,7 @@ class StudyMethods {
   }
 
   void describe_intervals() {
-    bool has_any = false, is_cut = false;
+    bool has_any = false, is_cut = false, has_untested = false;
     std::map<std::string, std::set<std::size_t>> tests;  // with the numbers of their comparisons
     for (const StudyMeasure* one : measures_) {
       for (const StudyEstimate& mean : one->means) {
@@ -247,6 +269,7 @@ class StudyMethods {
                             (mean.interval->low == 0 || (!one->size && mean.interval->high == 1)));
       }
       for (std::size_t i = 0; i < one->differences.size(); ++i) {
+        has_untested = has_untested || !one->differences[i].interval;
         if (one->differences[i].interval)
           tests[test_of(study_.comparisons[i], one->differences[i])].insert(i);
       }
@@ -262,6 +285,8 @@ class StudyMethods {
                         ? ", which were cut off at 0."
                         : ", which were cut off at 0, and for shares at 100 %."));
     if (!tests.empty()) describe_comparisons(tests);
+    if (has_untested)
+      say("Comparisons of fewer than three specimens, or of equal values, were not tested.");
     if (is_corrected() || reports(kShareOfImages))
       say(std::string(
               "The interval of a share was widened if exact binomial limits for the sample of ") +
@@ -320,9 +345,7 @@ class StudyMethods {
     count == 1 ? say("The p-values are two-sided.")
                : say("The p-values are two-sided, and are also given after Holm's adjustment over "
                      "all comparisons "
-                     "of one measurement, which were " +
-                         std::string(measures_.size() > 1 ? "up to " : "") + format_count(count) +
-                         " (Holm 1979). The intervals are not adjusted.",
+                     "of one measurement (Holm 1979). The intervals are not adjusted.",
                      "Holm S (1979). A simple sequentially rejective multiple test procedure. "
                      "Scandinavian Journal of Statistics 6, 65-70.");
   }

@@ -92,8 +92,8 @@ class StudyPlot {
       const std::size_t row = i / across;
       left_ = width * static_cast<double>(i % across) + kAxisLeft;
       bottom_ = top + kPanelHeight * static_cast<double>(row) + kAxisTop + kAxisHeight;
-      titles.push_back(study_.model().classes[measure.number] + ": " +
-                       title_of_measure(study_, measure));
+      titles.push_back(title_of_measure(study_, measure) + " for " +
+                       study_.model().classes[measure.number]);
       if (panels.size() > 1) {
         drawing_.letter(left_ - kAxisLeft + 8, bottom_ - kAxisHeight - 14, letter_of_panel(i));
         titles.back().insert(0, "(" + letter_of_panel(i) + ") ");
@@ -118,6 +118,11 @@ class StudyPlot {
           std::string(has_shares && study_.count.corrects
                           ? ", which the point count has not corrected. "
                           : ". ");
+    if (has_shares && study_.count.corrects)
+      text +=
+          "A point count has corrected the area fractions, and their intervals include its "
+          "uncertainty. ";
+    if (study_.options.axis == "log") text += "The horizontal axis is logarithmic. ";
     if (has_joined_) text += "Grey lines join the same specimen. ";
     return text +
            "The bars show the mean and, from three specimens on, its 95 % confidence interval.";
@@ -192,18 +197,21 @@ class StudyPlot {
     const double gap = axis_.has_gap ? axis_.room : 0;
     line(left_, bottom_, left_ + gap, bottom_);
     line(left_ + gap + (axis_.has_gap ? 6 : 0), bottom_, left_ + axis_.width, bottom_);
+    const bool states_unit = factor_.title.find('(') != std::string::npos;
+    const bool has_other_unit =
+        states_unit && factor_.title.find("(" + factor_.unit + ")") == std::string::npos;
     double last = -HUGE_VAL;
     for (std::size_t i = 0; i < factor_.levels.size(); ++i) {
       const Factor::Level& level = factor_.levels[i];
-      const std::string label =
-          is_numeric ? shortest_text(static_cast<float>(level.quantity)) : level.name;
+      const std::string label = is_numeric && !has_other_unit
+                                    ? shortest_text(static_cast<float>(level.quantity))
+                                    : level.name;
       const double x = left_ + axis_.places[i];
       line(x, bottom_, x, bottom_ + 4);
       if (is_numeric && std::abs(x - last) < width_of_label(label)) continue;
       drawing_.text(last = x, bottom_ + 18, "middle", elided(label, kLongestLabel));
     }
-    const bool adds_unit =
-        is_numeric && !factor_.unit.empty() && factor_.title.find('(') == std::string::npos;
+    const bool adds_unit = is_numeric && !factor_.unit.empty() && !states_unit;
     drawing_.text(left_ + axis_.width / 2, bottom_ + 56, "middle",
                   factor_.title + (adds_unit ? " (" + factor_.unit + ")" : ""));
   }

@@ -22,6 +22,14 @@ std::vector<double> Study::pixel_sizes(PixelSizeOf size, const Condition* only) 
   return {sizes.begin(), sizes.end()};
 }
 
+std::size_t Study::measured_specimens() const {
+  std::size_t all = 0;
+  for (const Condition& condition : conditions) {
+    for (const Specimen& one : condition.specimens) all += one.images > 0 ? 1 : 0;
+  }
+  return all;
+}
+
 bool Study::mixes_scales() const {
   return std::ranges::any_of(conditions, [](const Condition& one) {
     return std::ranges::any_of(one.specimens, &Specimen::mixes_scales);

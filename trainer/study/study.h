@@ -39,8 +39,6 @@ struct ImageTally {
   }
 };
 
-inline constexpr const char* kExcluded = "excluded from this study";
-
 struct RegionCount {
   std::size_t all = 0, at_edge = 0;
 };
@@ -51,7 +49,12 @@ struct StudyImage : MeasuredImage {
   std::vector<std::string> levels{};  // of each factor, if these are stated one by one
   std::vector<double> values{};       // by measure
   std::vector<RegionCount> counts{};  // by class
+  bool is_excluded = false;           // by the user
 
+  void exclude(const std::string& reason = "excluded from this study") {
+    if (left_out.empty()) is_excluded = true;
+    left_out = reason;
+  }
   // In micrometres, before any scaling for the model; 0: unknown.
   double pixel_of_file() const { return place.micrometres_per_pixel / place.pixel_width; }
   // Enlarging an image gives it no finer details.
@@ -117,6 +120,7 @@ struct StudyMeasure {
   std::optional<std::size_t> size{};   // its place in kSizeMeasures
   double indented = 0;                 // as in RegionSizes; the most in any condition
   bool has_heavy_weights = false;      // that decide it in any condition
+  std::size_t lacking = 0;             // measured specimens without a value
   bool is_reported = true;             // in plots, warnings and Methods
   std::vector<StudyEstimate> means{};  // by condition
   std::vector<StudyDifference> differences{};  // by comparison
@@ -127,8 +131,8 @@ struct StudyMeasure {
 inline constexpr const char *kShareOfArea = "share", *kShareOfImages = "image_share";
 
 struct StudyCount {
-  std::size_t drawn = 0, named = 0;
-  std::size_t needed = 0, next = 0;  // in all, and before the next evaluation
+  std::size_t drawn = 0, named = 0, unclear = 0;  // the last among the named ones
+  std::size_t needed = 0, next = 0;               // in all, and before the next evaluation
   bool corrects = false;
 };
 
@@ -142,6 +146,7 @@ struct Study {
   std::string length{};       // the unit, "um" or "px"; empty if no regions are measured
   double least_diameter = 0;  // of a region
   StudyCount count{};
+  bool has_oblong_pixels = false;       // in any image that counts
   bool is_tested = false;               // its model, on held-out labels of two classes or more
   std::optional<std::size_t> within{};  // the only factor whose levels share their specimens
 
@@ -151,6 +156,7 @@ struct Study {
   // Of the measured images of one condition, or of all; ascending, each once, and 0 for unknown.
   std::vector<double> pixel_sizes(PixelSizeOf size = &StudyImage::pixel_of_map,
                                   const Condition* only = nullptr) const;
+  std::size_t measured_specimens() const;
   bool mixes_scales() const;  // in any specimen
   // Of all images that count, as a ShownImages::Entry has them.
   std::string marks() const;

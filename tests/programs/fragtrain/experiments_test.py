@@ -71,7 +71,9 @@ def expected_of(cells, row, paired_factors):
 
 def error_of(row, samples):
     parts = [one.var(ddof=1) / len(one) for one in samples]
-    degrees = sum(parts) ** 2 / sum(v**2 / (len(x) - 1) for v, x in zip(parts, samples, strict=True))
+    degrees = sum(parts) ** 2 / sum(
+        v**2 / (len(x) - 1) for v, x in zip(parts, samples, strict=True)
+    )
     mean, error = sum(one.mean() for one in samples), sum(parts) ** 0.5
     p = 2 * stats.t.sf(abs(mean) / error, degrees)
     if len(samples) == 2:
@@ -125,7 +127,9 @@ def check_orders():
         ["45 min", "2 h", "1 day", "3 days"],
         ["-80 C", "-20 C", "4 C"],
         ["dose-0.5", "dose-0.75", "dose-10"],
-        ["1e-6", "1e-3", "0.5"],
+        ["1e-6", "1e-3", ".25", "0.5"],
+        ["30 min", "2 hr", "2 weeks", "1 month"],
+        ["H2O2 500 uM", "H2O2 1 mM"],
     ):
         assert order_of(names) == names
     names = "T=5", "b", "c"
@@ -157,7 +161,7 @@ def check_ways_to_factors():
     write_shares({f"{g}_m{i}_{t}.png": RANDOM.uniform() for g, t, i in cells})
     lines = [f"{g}_m{i}_{t}.png,{g},{t},m{i}\n" for g, t, i in cells]
     Path("design.csv").write_text("image,Genotype,Time,mouse\n" + "".join(lines))
-    genotype, time, common = "'Genotype=^(..)'", r"'Time=_(p\w+)'", "shares --within Time"
+    genotype, time, common = ("'Genotype=^(..)'", r"'Time=_(p\w+)'", "shares --within Time")
     made = study(f"{common} --table design.csv --factor Genotype --factor Time")
     for options in (
         f"--factor {genotype} --factor {time} --specimen '_(m.)'",
@@ -176,8 +180,14 @@ def check_ways_to_factors():
     assert [(row["condition"], row["specimens"]) for row in by_python.conditions[:3]] == [
         ("+/+/pre", 3), ("+/+/post", 3), ("ko/pre", 4)
     ]  # fmt: skip
-    options = "shares --table design.csv --factor Genotype --factor Time --paired"
-    assert any("one specimen" in one for one in study(options)["warnings"])
+    assert "no image of the specimens m0 (+/+/pre) and m0 (+/+/post)." in by_python.methods
+    for cells, options, words in (
+        ("ko/pre wt/pre wt/post", "--factor G --factor T --paired", "across both factors"),
+        ("ko/pre wt/post", "--factor G --factor T", "nothing is compared"),
+        ("ko/pre wt/pre", "--factor G", "count as one condition"),
+    ):
+        write_shares({f"{one}/m{i}/1.png": 0.1 * i for one in cells.split() for i in range(3)})
+        assert words in str(study(f"shares {options}")["warnings"]), options
 
 
 def pores(chance, edge=64):
@@ -222,10 +232,17 @@ def check_true_effects():
             save(f"effect/{name}/{name}{i}/1.tif", pores(chance, 128))
             save(f"changed/{name}-pale{i}.tif", pores(chance, 128), ground=200)
             save(f"changed/{name}-noisy{i}.tif", pores(chance, 128), noise=14)
+        lines = np.arange(128) % 16 == 0
+        save(f"changed/scratched{i}.tif", pores(0.55, 128) | lines | lines[:, None])
     assert min(one["unfamiliar"] for one in measure("changed")["images"]) > 1
     assert max(one["unfamiliar"] for one in measure("effect")["images"]) <= 1
     made = study("of-effect")
-    assert set(verdicts(made).values()) == {"good"}
+    assert [verdicts(made)[one] for one in ("share", "number", "d50")] == ["good"] * 2 + [
+        "doubtful"
+    ]
+    assert "3 of 6 specimens had no D10, D50" in made[
+        "methods"
+    ] and "missing_specimens" in kinds_in(made)
     assert [row["count_pore"] for row in rows("specimens")] == ["0"] * 3 + ["64"] * 3
     share = float(rows("specimens")[-1]["share_pore"])
     assert made["count"]["next"] <= made["count"]["needed"] < 2 * 9604 * share * (1 - share)
@@ -238,9 +255,9 @@ def check_paper():
     plot = Path("study/plot.svg").read_text()
     assert all(f">{text}<" in plot for text in ("A", "B", "Condition", "D50 (\u00b5m)"))
     assert plot.count("<circle") == 2 * (6 + 3) and "matrix" not in plot
-    for words in "were masks", "mean absolute error", "D50 is the median", "Welch's t-test":
+    for words in ("were masks", "mean absolute error", "D50 is the median", "Welch's t-test"):
         assert words in made["methods"], words
-    assert not re.search("matrix|D10|chord|aspect|Holm", made["methods"]), made["methods"]
+    assert not re.search("for matrix|D10|chord|aspect|Holm", made["methods"]), made["methods"]
     width, height = Image.open("study/figure.png").size
     assert 0.5 < height / width < 1.3 and ".tif" not in Path("study/captions.txt").read_text()
     methods = study("of-effect --report intercept:matrix")["methods"]
@@ -280,6 +297,8 @@ def check_scales():
         said = measure(f"oblong{i}", "--default-pixel-size 0.5")
         assert "oblong_pixels" in kinds_in(said) and "no_pixel_size" not in kinds_in(said), tags
         assert set(verdicts(study(f"of-oblong{i}"))) == {"share"}
+    measure("oblong0", "--pixel-size 0.5")
+    assert verdicts(study("of-oblong0"))["d50"] == "doubtful"
     cut = "cut", "oblong0", "oblong.frag", "--tile", 32, "--split", "train", "--json"
     assert "not square" in program("frag", *cut)
     save("zeiss/1/1.tif", pores(0.55), tags={34118: "Image Pixel Size = 500 nm\r\n"})

@@ -164,6 +164,9 @@ TEST_CASE("one point erases no phase, but many show a specimen whose map alone i
   specimens[0].points[0] = {1, 0};
   for (const double share : std::vector(corrected_by_points(specimens)[1].values))
     CHECK(share > 0.015);
+  specimens.assign(4, drawn_count(random, 0.2, {}, 70));
+  specimens[0].points = {{0, 1}};
+  CHECK(corrected_by_points(specimens)[1].values[0] == Approx(0.2).margin(0.01));
   specimens.clear();
   for (const double invented : {0.3, 0.0, 0.0, 0.0})
     specimens.push_back(drawn_count(random, 0.2, {.invented = invented}, 400));

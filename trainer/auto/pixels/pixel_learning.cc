@@ -33,7 +33,7 @@ struct LearnedImage {
   std::uint32_t group = 0, fold = 0;
   std::vector<PatchMap> maps;          // per scale
   std::vector<DescribedBlock> blocks;  // with their parts in the held-out map
-  ClassLooks looks;                    // in the same
+  std::map<double, ClassLooks> looks;  // in the same, by its smoothing
 };
 
 class PixelLearner {
@@ -143,7 +143,7 @@ class PixelLearner {
     const bool is_drawn = made_.labels.from == LabelsFrom::geojson;
     tell_choice({"labelling",
                  is_drawn            ? "outlines of annotated regions"
-                 : sample_.is_sparse ? "sparse strokes"
+                 : sample_.is_sparse ? "brush strokes or small areas"
                                      : "masks",
                  sample_.is_sparse ? "they cover a small part of their images"
                                    : "they cover much of their images"});
@@ -252,7 +252,7 @@ class PixelLearner {
     for (const auto& [source, image] : images_) all.push_back({image.blocks, image.fold});
     made_.familiarity = fit_pixel_familiarity(all, made_.features(), block_);
     ClassLooks looks;
-    for (const auto& [source, image] : images_) looks.add(image.looks);
+    for (auto& [source, image] : images_) looks.add(image.looks[made_.smoothing]);
     if (made_.familiarity) made_.familiarity->looks = looks.table(classes().size());
   }
 
@@ -270,12 +270,12 @@ class PixelLearner {
       const std::vector<float> planes = pixel_features(made_.filters, maps, *picture.pixels, known);
       const std::vector<float> probabilities = contest.heads[k][image.fold].probabilities(planes);
       advance(1 / static_cast<double>(image.boxes.size()));
-      const Image truth = labels.part(box);
+      const Image truth = labels.part(box), seen = mirrored_part(*picture.pixels, box);
       for (std::size_t i = 0; i < kSmoothings.size(); ++i) {
         const Image map = classes_in(box, probabilities, known, kSmoothings[i]);
         tests[i].add(*picture.pixels, box, truth, map);
+        image.looks[kSmoothings[i]].add(seen, map);
         if (i > 0) continue;
-        image.looks.add(mirrored_part(*picture.pixels, box), map);
         for (DescribedBlock& block : describe_blocks(made_.filters.features(), planes, known, box,
                                                      extent(source), block_, &map))
           image.blocks.push_back(std::move(block));

@@ -24,11 +24,10 @@ void ClassLooks::add(const Image& pixels, const Image& classes) {
     for (int x = kInset; x < map.cols - kInset; ++x) {
       const std::size_t number = map.at<std::uint8_t>(y, x);
       if (number == kUnlabelled) continue;
-      if (number >= sums_.size()) sums_.resize(number + 1);
-      Sums& own = sums_[number];
+      const bool is_rim = lowest.at<std::uint8_t>(y, x) != highest.at<std::uint8_t>(y, x);
+      if (2 * number >= sums_.size()) sums_.resize(2 * number + 2);
+      Sums& own = sums_[2 * number + (is_rim ? 1 : 0)];
       ++own.area;
-      if (lowest.at<std::uint8_t>(y, x) != highest.at<std::uint8_t>(y, x)) continue;
-      ++own.inside;
       own.levels.resize(kPerChannel * static_cast<std::size_t>(channels));
       const float* at = levels.ptr<float>(y, x);
       for (auto sum = own.levels.begin(); sum != own.levels.end(); sum += kPerChannel, ++at) {
@@ -46,14 +45,13 @@ void ClassLooks::add(const ClassLooks& more) {
   for (std::size_t c = 0; c < more.sums_.size(); ++c) {
     Sums& own = sums_[c];
     own.area += more.sums_[c].area;
-    own.inside += more.sums_[c].inside;
     own.levels.resize(std::max(own.levels.size(), more.sums_[c].levels.size()));
     std::ranges::transform(more.sums_[c].levels, own.levels, own.levels.begin(), std::plus());
   }
 }
 
 std::vector<float> ClassLooks::table(std::size_t classes) const {
-  constexpr double kLeastInside = 50;
+  constexpr double kLeastPixels = 50;
   double area = 0;
   std::size_t width = 1;
   for (const Sums& one : sums_) {
@@ -61,11 +59,11 @@ std::vector<float> ClassLooks::table(std::size_t classes) const {
     width = std::max(width, 1 + one.levels.size());
   }
   std::vector<double> rows;
-  for (std::size_t c = 0; c < classes; ++c) {
+  for (std::size_t c = 0; c < 2 * classes; ++c) {
     const Sums own = c < sums_.size() ? sums_[c] : Sums();
     rows.push_back(own.area / std::max(1.0, area));
-    for (std::size_t i = 0; i < own.levels.size() && own.inside >= kLeastInside; i += kPerChannel) {
-      const auto mean = [&](std::size_t k) { return own.levels[i + k] / own.inside; };
+    for (std::size_t i = 0; i < own.levels.size() && own.area >= kLeastPixels; i += kPerChannel) {
+      const auto mean = [&](std::size_t k) { return own.levels[i + k] / own.area; };
       rows.insert(rows.end(), {mean(0), std::sqrt(std::max(0.0, mean(1) - mean(0) * mean(0))),
                                mean(2) / 2, mean(3) / 2});
     }
@@ -78,13 +76,19 @@ double distance_of_looks(const std::vector<float>& own, const std::vector<float>
                          std::size_t classes) {
   constexpr double kOtherShare = 1.25, kNoticeableShare = 0.02;
   constexpr double kOfDeviation = 0.25, kRounding = 0.005;
-  const std::size_t width = own.size() / classes;
+  const std::size_t width = own.size() / classes / 2;
   if (own.size() != trained.size() || width < 2) return HUGE_VAL;
   bool has_other_shares = false;
+  for (std::size_t inside = 0; inside < own.size(); inside += 2 * width) {
+    const float now = own[inside] + own[inside + width],
+                then = trained[inside] + trained[inside + width];
+    has_other_shares |= std::max(now, then) > kOtherShare * std::min(now, then);
+    // A class that has grown by thinner regions may have taken scratches or dust.
+    if (now > then && kOtherShare * own[inside] * then < trained[inside] * now) return HUGE_VAL;
+  }
   double distance = 0;
   for (std::size_t first = 0; first < own.size(); first += width) {
     const float *now = &own[first], *then = &trained[first];
-    has_other_shares |= std::max(*now, *then) > kOtherShare * std::min(*now, *then);
     if (now[1] < 0 || then[1] < 0) {
       distance = std::max(distance, *now / kNoticeableShare);
       continue;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the inside of each class looks like, however much of it an image has. A specimen with no
+// What each class looks like, however much of it an image has. A specimen with no
 // pores, or with twice as many, has unusual blocks, but the usual looks. A value.
 #pragma once
 
@@ -20,16 +20,16 @@ class ClassLooks {
   void add(const Image& pixels, const Image& classes);
   void add(const ClassLooks& more);
 
-  // A row per class: its share of the area, and then the numbers of each channel, as shares of the
-  // range of levels. They are -1 if the class is too rare or too thin to have an inside.
+  // Two rows per class, for its inside and its rim: the share of the area, and then the numbers of
+  // each channel, as shares of the range of levels. They are -1 for too few pixels.
   std::vector<float> table(std::size_t classes) const;
 
  private:
   struct Sums {
-    double area = 0, inside = 0;
+    double area = 0;
     std::vector<double> levels{};
   };
-  std::vector<Sums> sums_;  // by class
+  std::vector<Sums> sums_;  // by row
 };
 
 // For the tables of an image and of the training. It is at most 1 if the image has other shares of

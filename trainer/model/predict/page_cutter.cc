@@ -277,7 +277,7 @@ Picture cut_page(const ImageFile& file, LabelledFile entry, std::uint32_t page, 
     std::erase_if(picture.remarks,
                   [](const PictureRemark& one) { return one.notice.kind == "no_pixel_size"; });
     picture.remarks.push_back({oblong, true});
-    picture.has_oblong_pixels = !has_size;
+    picture.has_oblong_pixels = true;
   }
   picture.page = page;
   picture.all_pages = file.pages();

@@ -44,7 +44,7 @@ struct Picture {
   std::optional<StackSlice> slice = StackSlice();  // of its page; absent if unknown
   std::string pixels_key{};                        // as pixels_key() gives it; empty if unknown
   std::string marks{};                             // marks_of() the same source
-  bool has_oblong_pixels = false;                  // and so no lengths
+  bool has_oblong_pixels = false;                  // by its file
   bool is_cropped = false;                         // it is a box of its page
   std::int64_t page_width = 0, page_height = 0;  // at full resolution; 0 for a source of a dataset
   std::size_t pages = 1;                         // that are read of its file
