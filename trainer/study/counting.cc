@@ -261,10 +261,9 @@ class StudyCounting {
   double points_for(const Condition& condition, const SpecimenValues& shares) const {
     constexpr double kWithoutMistakes = 3.7;
     const double margin = study_.options.margin / 100;
-    double specimens = 0, fewest = HUGE_VAL, counted = 0;
+    double fewest = HUGE_VAL, counted = 0;  // the second in specimens, less what is left out
     for (const Specimen& one : condition.specimens) {
       if (one.images == 0) continue;
-      ++specimens;
       fewest = std::min(fewest, static_cast<double>(one.points.size()));
       const std::vector<double> all = CountedClasses().shares_of(one.areas);
       for (std::size_t c = 0; c < all.size(); ++c) counted += counted_.has(c) ? all[c] : 0;
