@@ -68,7 +68,7 @@ void add_study(cli::Command& program) {
       .default_text("each with each");
   command.flag("--paired", given->paired,
                "Compare within specimens, which have one name in all their conditions");
-  command.option("--within", given->within, "The same, but only among the levels of this factor")
+  command.option("--within", given->within, "Pair specimens only among the levels of this factor")
       .value_name("TITLE");
   command
       .option("--order", given->order,

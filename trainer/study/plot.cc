@@ -79,7 +79,7 @@ class StudyPlot {
   explicit StudyPlot(const Study& study) : study_(study) {}
 
   Figure draw(const std::string& name, const MeasureKind& panels) && {
-    constexpr double kWidestPlot = 1000, kGap = 16;
+    constexpr double kWidestPlot = 1060, kGap = 16;
     const double width = kAxisLeft + axis_.width + kGap;
     const std::size_t fitting =
         std::max<std::size_t>(1, static_cast<std::size_t>(kWidestPlot / width));
