@@ -201,4 +201,13 @@ bool is_table_of_images(const std::filesystem::path& file) try {
   return false;  // its reader says why
 }
 
+Notice::Answer answer_by_table(bool follows_others) {
+  std::string name = kImageTable;
+  for (int number = 2; std::filesystem::exists(name); ++number)
+    name = "images-" + std::to_string(number) + ".csv";
+  return {std::string(follows_others ? "none of these; " : "") +
+              "write a table in which I say what each file is",
+          {{"table", name}}};
+}
+
 }  // namespace frag

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "frag/notice.h"
 #include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/labels/labels.h"
 #include "libfrag/labels/tables/label_row.h"
@@ -44,5 +45,8 @@ bool states_all_specimens(const SourceScan& scan, const LabelRule& rule);
 
 // Whether the file has the column kNotUsed. False if it cannot be read.
 bool is_table_of_images(const std::filesystem::path& file);
+
+// The last answer to every question about files. It names a table that does not exist yet.
+Notice::Answer answer_by_table(bool follows_others = true);
 
 }  // namespace frag

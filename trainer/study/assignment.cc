@@ -14,7 +14,6 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/ingest/cut/group_rule.h"
-#include "libfrag/ingest/survey/survey_terms.h"
 #include "libfrag/ingest/update/old_sources.h"
 #include "libfrag/labels/image_table.h"
 #include "libfrag/labels/scan_notes.h"

@@ -2,10 +2,9 @@
 #include "libfrag/ingest/survey/survey_terms.h"
 
 #include <algorithm>
-#include <filesystem>
 
 #include "libfrag/base/error.h"
-#include "libfrag/labels/labels.h"
+#include "libfrag/labels/image_table.h"
 
 namespace frag {
 
@@ -33,15 +32,6 @@ void FolderSurvey::require_clear(const std::string& given, const std::string& co
   if (given.find(" --table") == std::string::npos)
     question.answers.push_back(answer_by_table(!readings.empty()));
   throw Error(Errc::bad_input, question);
-}
-
-Notice::Answer answer_by_table(bool follows_others) {
-  std::string name = kImageTable;
-  for (int number = 2; std::filesystem::exists(name); ++number)
-    name = "images-" + std::to_string(number) + ".csv";
-  return {std::string(follows_others ? "none of these; " : "") +
-              "write a table in which I say what each file is",
-          {{"table", name}}};
 }
 
 }  // namespace frag

@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "frag/notice.h"
 #include "libfrag/dataset/recipe/asked_recipe.h"
 #include "libfrag/ingest/survey/proposal.h"
 
@@ -51,8 +50,5 @@ struct FolderSurvey {
   // None repeats an option that is `given`, as in " --tile 8".
   void require_clear(const std::string& given, const std::string& command = {}) const;
 };
-
-// The last answer to every question about files. It names a table that does not exist yet.
-Notice::Answer answer_by_table(bool follows_others = true);
 
 }  // namespace frag
