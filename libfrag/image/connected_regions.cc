@@ -143,7 +143,7 @@ class TestLines {
  public:
   void add_row(const auto& stretches, MapRegions& sums) {
     static const double kKnight = std::atan(0.5) / std::numbers::pi;
-    std::ranges::rotate(rows_, rows_.end() - 1);
+    std::rotate(rows_.begin(), rows_.end() - 1, rows_.end());
     rows_[0].assign(stretches.begin(), stretches.end());
     follow(1, 0, kKnight, sums);
     follow(0, 1, kKnight, sums);

@@ -148,8 +148,8 @@ class FactorArrangement {
   }
 
   static void put_first(Factor& factor, const std::string& original) {
-    std::ranges::stable_partition(factor.levels,
-                                  [&](const auto& one) { return one.original == original; });
+    std::stable_partition(factor.levels.begin(), factor.levels.end(),
+                          [&](const auto& one) { return one.original == original; });
   }
 
   // Original names go first, so that two levels can exchange their names.
