@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
-#include <ranges>
 
 #include "libfrag/base/day.h"
 #include "libfrag/base/events.h"
@@ -72,7 +71,7 @@ std::vector<Queue::Entry> Queue::open_tasks() {
       last[project] = "unknown";
     }
   }
-  if (std::ranges::count(last | std::views::values, Json("unknown")) > 0)
+  if (std::ranges::any_of(last, [](const auto& one) { return one.second == "unknown"; }))
     std::this_thread::sleep_for(std::chrono::seconds(1));
   for (const Entry& before : entries_) {
     const Json& task = last[before.project];
