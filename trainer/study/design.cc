@@ -249,6 +249,20 @@ void check_pairs(const Study& study) {
       break;
     }
   }
+  for (const Comparison& one : study.comparisons) {
+    const Condition &a = study.conditions[one.conditions[0]],
+                    &b = study.conditions[one.conditions[1]];
+    const std::vector<std::string> own = study.identities(a), theirs = study.identities(b);
+    const bool is_asked =
+        study.within ? a.levels[*study.within] != b.levels[*study.within] : study.options.paired;
+    if (!is_asked || one.is_interaction() || std::ranges::find_first_of(own, theirs) != own.end())
+      continue;
+    tell_warning({"missing_specimens",
+                  in_quotes(a.name) + " and " + in_quotes(b.name) +
+                      " share no specimen, so they are compared without pairs",
+                  {"if they show the same specimens, name these alike"}});
+    break;
+  }
   if (const std::vector<std::string> missing = missing_specimens(study, false); !missing.empty())
     tell_warning(
         {"missing_specimens",

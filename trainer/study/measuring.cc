@@ -83,13 +83,16 @@ class StudyMeasuring {
   void find_doubts(const ClassAmounts& of_condition) {
     constexpr double kHeavy = 2;  // most regions of that size would touch the edge
     constexpr double kDecisive = 0.1;
-    for (StudyMeasure& one : study_.measures) {
-      if (!one.size) continue;
-      const RegionSizes& sizes = of_condition.sizes[one.number];
-      one.indented = std::max(one.indented, sizes.indented());
-      const double ratio = sizes.measures().at(*one.size) / sizes.measures(kHeavy).at(*one.size);
-      if (std::abs(ratio - 1) > kDecisive && !study_.options.unweighted)
-        one.has_heavy_weights = true;
+    for (std::size_t c = 0; c < classes_; ++c) {
+      const RegionSizes& sizes = of_condition.sizes[c];
+      const auto weighted = sizes.measures(), without_heavy = sizes.measures(kHeavy);
+      for (StudyMeasure& one : study_.measures) {
+        if (!one.size || one.number != c) continue;
+        one.indented = std::max(one.indented, sizes.indented());
+        const double ratio = weighted.at(*one.size) / without_heavy.at(*one.size);
+        if (std::abs(ratio - 1) > kDecisive && !study_.options.unweighted)
+          one.has_heavy_weights = true;
+      }
     }
   }
 

@@ -188,6 +188,9 @@ def check_ways_to_factors():
     ):
         write_shares({f"{one}/m{i}/1.png": 0.1 * i for one in cells.split() for i in range(3)})
         assert words in str(study(f"shares {options}")["warnings"]), options
+    cells = "pre/m", "post/m", "late/M"
+    write_shares({f"{one}{i}/1.png": RANDOM.uniform() for one in cells for i in range(3)})
+    assert "compared without pairs" in str(study("shares --paired")["warnings"])
 
 
 def pores(chance, edge=64):
