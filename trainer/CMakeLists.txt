@@ -67,7 +67,8 @@ frag_library(trainer/report USES trainer/fit DEFINITIONS ${FRAG_VERSION_MACRO})
 
 frag_library(trainer/grid USES trainer/distributed trainer/report)
 
-frag_library(trainer/auto USES trainer/grid UNITS prepare/)  # its test links that unit alone
+# The test of prepare/ links that unit alone.
+frag_library(trainer/auto USES trainer/grid UNITS prepare/,plan/choices)
 
 # c10 for c10::Error, and for the version of LibTorch.
 frag_library(trainer/api USES trainer/auto LIBRARIES c10 DEFINITIONS ${FRAG_VERSION_MACRO})

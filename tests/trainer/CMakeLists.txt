@@ -27,7 +27,7 @@ frag_test(trainer/fit USES trainer/fit)
 frag_test(trainer/report USES trainer/report)
 frag_test(trainer/study USES trainer/study CI statistics_test)
 frag_test(trainer/grid USES trainer/grid CI simulation/one_node_test)
-frag_test(trainer/auto USES trainer/auto WITHOUT prepare/ CI from_scratch_test)
+frag_test(trainer/auto USES trainer/auto WITHOUT prepare/ CI images/scratch/from_scratch_test)
 frag_test(trainer/auto NAME prepare ONLY prepare/ USES libfrag/api server/mirror)
 # It starts a mirror, so it takes only these objects: the library would bring LibTorch.
 target_sources(prepare_test PRIVATE

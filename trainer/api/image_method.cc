@@ -11,7 +11,7 @@
 #include "libfrag/weights/optimiser_tensors.h"
 #include "trainer/api/method.h"
 #include "trainer/api/predictions.h"
-#include "trainer/auto/test_images.h"
+#include "trainer/auto/task/test_images.h"
 #include "trainer/fit/run_folder.h"
 #include "trainer/model/export/export.h"
 #include "trainer/model/predict/view_rows.h"

@@ -10,7 +10,7 @@
 #include "trainer/api/checked_call.h"
 #include "trainer/api/public_verdict.h"
 #include "trainer/auto/automatic.h"
-#include "trainer/auto/model_folder.h"
+#include "trainer/auto/prepare/model_folder.h"
 
 namespace frag::trainer {
 namespace {

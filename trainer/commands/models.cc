@@ -5,7 +5,7 @@
 #include "libfrag/base/energy.h"
 #include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
-#include "trainer/auto/usual_encoder.h"
+#include "trainer/auto/encoder/usual_encoder.h"
 #include "trainer/commands/commands.h"
 #include "trainer/nn/compute.h"
 #include "trainer/nn/devices.h"

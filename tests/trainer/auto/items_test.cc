@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/auto/items.h"
+#include "trainer/auto/prepare/items.h"
 
 #include <catch2/catch.hpp>
 #include <map>

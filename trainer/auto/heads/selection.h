@@ -10,19 +10,9 @@
 #include <vector>
 
 #include "trainer/auto/heads/chooser.h"
-#include "trainer/auto/plan/rules.h"
+#include "trainer/auto/plan/budget.h"
 
 namespace frag::trainer {
-
-// The number of items of each class on which a dearer scale is judged first.
-constexpr std::size_t part_of_class(std::size_t classes) {
-  return std::max(kLeastOfClassInTrial, kItemsOfTrial / classes);
-}
-
-// With fewer items, that part would save little, and each scale is judged on all of them.
-constexpr bool judges_on_part(std::size_t items, std::size_t classes) {
-  return items >= 2 * classes * part_of_class(classes);
-}
 
 // Why a scale was not computed for all items.
 enum class Spared {

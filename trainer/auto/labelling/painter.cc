@@ -12,8 +12,8 @@
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/image/formats/read.h"
-#include "trainer/auto/items.h"
 #include "trainer/auto/pixels/pixel_card.h"
+#include "trainer/auto/prepare/items.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/pixels/planes.h"
 

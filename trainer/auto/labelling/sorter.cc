@@ -8,10 +8,10 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/renderer.h"
-#include "trainer/auto/eight_bits.h"
+#include "trainer/auto/encoder/eight_bits.h"
+#include "trainer/auto/encoder/usual_encoder.h"
 #include "trainer/auto/labelling/offers.h"
-#include "trainer/auto/prepare/choices.h"
-#include "trainer/auto/usual_encoder.h"
+#include "trainer/auto/plan/choices.h"
 #include "trainer/encoders/embedding/embed.h"
 #include "trainer/evaluation/verdict/findings.h"
 #include "trainer/model/heads/neighbour_map.h"

@@ -11,8 +11,8 @@
 #include "libfrag/export/threads.h"
 #include "libfrag/labels/label_history.h"
 #include "libfrag/labels/tables/named_rows.h"
+#include "trainer/auto/encoder/usual_encoder.h"
 #include "trainer/auto/prepare/preparing_images.h"
-#include "trainer/auto/usual_encoder.h"
 
 namespace frag::trainer {
 namespace {

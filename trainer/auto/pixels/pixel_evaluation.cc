@@ -7,8 +7,8 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/labels/image_table.h"
-#include "trainer/auto/items.h"
-#include "trainer/auto/test_images.h"
+#include "trainer/auto/prepare/items.h"
+#include "trainer/auto/task/test_images.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/predict/leak_warning.h"
 

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cmath>
 
-#include "trainer/auto/heads/selection.h"
 #include "trainer/auto/plan/rules.h"
 #include "trainer/data/views.h"
 

@@ -4,11 +4,13 @@
 // functions: no clock and no property of the machine counts.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <string>
 #include <vector>
 
+#include "trainer/auto/plan/rules.h"
 #include "trainer/auto/plan/scale_role.h"
 #include "trainer/auto/plan/workload.h"
 #include "trainer/data/settings/view_plan.h"
@@ -35,6 +37,16 @@ struct ViewBudget {
   // The scale of the whole image that is always computed.
   const ViewScale& whole() const;
 };
+
+// The number of items of each class on which a dearer scale is judged first.
+constexpr std::size_t part_of_class(std::size_t classes) {
+  return std::max(kLeastOfClassInTrial, kItemsOfTrial / classes);
+}
+
+// With fewer items, that part would save little, and each scale is judged on all of them.
+constexpr bool judges_on_part(std::size_t items, std::size_t classes) {
+  return items >= 2 * classes * part_of_class(classes);
+}
 
 // As describe() for a scale.
 std::string describe(const ViewScale& scale, ScaleRole role);

@@ -11,6 +11,12 @@
 namespace frag::trainer {
 namespace {
 
+std::string toml_lines(const Json& keys) {
+  std::string text;
+  for (const auto& [key, value] : keys.items()) text += key + " = " + value.dump() + "\n";
+  return text;
+}
+
 // A poll, the step and the result each take a round trip besides their bytes.
 double seconds_to_exchange(const std::vector<rounds::Link>& links, std::int64_t weights, int bits) {
   constexpr double kRoundTrips = 3;
@@ -28,6 +34,13 @@ double seconds_to_exchange(const std::vector<rounds::Link>& links, std::int64_t 
 }
 
 }  // namespace
+
+std::string job_text(const Json& keys, const Json& local, const Json& sample, const Json& rule) {
+  return "# fragtrain auto trains this job. To repeat it on one machine:\n"
+         "#   fragtrain simulate job.toml --data copy.frag --weights tuned.safetensors\n" +
+         toml_lines(keys) + "\n[local]\n" + toml_lines(local) + "\n[sample]\n" +
+         toml_lines(sample) + "\n[rule]\n" + toml_lines(rule);
+}
 
 RoundPlan plan_round(const UsualRound& usual, const Workforce& workforce) {
   if (!workforce.links) return {usual.steps};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How the jobs of `fragtrain auto` fit the links of a grid. Pure: no clock is read.
+// The files of the jobs of `fragtrain auto`, and how they fit the links of a grid.
+// Pure: no clock is read.
 #pragma once
 
 #include <cstdint>
@@ -8,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/base/json.h"
 #include "libfrag/rounds/link_messages.h"
 
 namespace frag::trainer {
@@ -37,5 +39,8 @@ struct RoundPlan {
 // Lengthens the round until its transfers take a small share of it, for the slowest link that a
 // quorum needs.
 RoundPlan plan_round(const UsualRound& usual, const Workforce& workforce);
+
+// A job file with these keys, and those of [local], [sample] and [rule].
+std::string job_text(const Json& keys, const Json& local, const Json& sample, const Json& rule);
 
 }  // namespace frag::trainer

@@ -5,7 +5,6 @@
 #include <cmath>
 
 #include "libfrag/base/text.h"
-#include "trainer/auto/heads/selection.h"
 #include "trainer/auto/plan/rules.h"
 #include "trainer/auto/plan/time_share.h"
 

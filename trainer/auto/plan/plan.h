@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "trainer/auto/plan/budget.h"
-#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/plan/choices.h"
 
 namespace frag::trainer {
 

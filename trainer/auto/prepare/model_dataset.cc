@@ -16,7 +16,7 @@
 #include "libfrag/ingest/cut/cut.h"
 #include "libfrag/ingest/cut/existing.h"
 #include "libfrag/ingest/update/update.h"
-#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/plan/choices.h"
 
 namespace frag::trainer {
 namespace {

@@ -9,7 +9,7 @@
 #include "libfrag/ingest/table/shown_table.h"
 #include "libfrag/ingest/update/old_sources.h"
 #include "libfrag/labels/scan_notes.h"
-#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/plan/choices.h"
 
 namespace frag::trainer {
 

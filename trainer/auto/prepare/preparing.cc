@@ -18,7 +18,7 @@
 #include "libfrag/fetch/mirror_copy.h"
 #include "libfrag/fetch/places.h"
 #include "libfrag/ingest/survey/given_images.h"
-#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/plan/choices.h"
 #include "trainer/auto/prepare/preparing_groups.h"
 #include "trainer/auto/prepare/preparing_images.h"
 

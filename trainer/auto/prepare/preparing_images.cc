@@ -24,7 +24,7 @@
 #include "libfrag/labels/image_table.h"
 #include "libfrag/labels/label_history.h"
 #include "libfrag/labels/scan_notes.h"
-#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/plan/choices.h"
 #include "trainer/auto/prepare/model_dataset.h"
 #include "trainer/auto/prepare/preparing.h"
 #include "trainer/auto/prepare/slide_resolution.h"

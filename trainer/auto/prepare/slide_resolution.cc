@@ -10,8 +10,8 @@
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/recipe/label_pattern.h"
 #include "libfrag/labels/outlines/outlines_of_image.h"
+#include "trainer/auto/plan/choices.h"
 #include "trainer/auto/plan/rules.h"
-#include "trainer/auto/prepare/choices.h"
 
 namespace frag::trainer {
 namespace {

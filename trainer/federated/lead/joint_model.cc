@@ -8,7 +8,7 @@
 #include "libfrag/rounds/result_writer.h"
 #include "libfrag/rounds/rules/catalog.h"
 #include "libfrag/weights/optimiser_tensors.h"
-#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/plan/choices.h"
 #include "trainer/federated/statistics/summed_change.h"
 #include "trainer/federated/statistics/tally.h"
 

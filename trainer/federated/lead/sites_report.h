@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/plan/choices.h"
 #include "trainer/data/settings/model_card.h"
 #include "trainer/federated/statistics/tally.h"
 

@@ -5,7 +5,7 @@
 
 #include "libfrag/base/random.h"
 #include "libfrag/base/text.h"
-#include "trainer/auto/usual_encoder.h"
+#include "trainer/auto/encoder/usual_encoder.h"
 #include "trainer/encoders/sound_input.h"
 #include "trainer/federated/statistics/summed_change.h"
 #include "trainer/federated/statistics/tally.h"

@@ -6,7 +6,7 @@
 
 #include <string>
 
-#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/plan/choices.h"
 #include "trainer/federated/lead/study_file.h"
 
 namespace frag::trainer {

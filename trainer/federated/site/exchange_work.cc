@@ -5,7 +5,7 @@
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
-#include "trainer/auto/item_features.h"
+#include "trainer/auto/encoder/item_features.h"
 #include "trainer/federated/site/site_work.h"
 
 namespace frag::trainer {

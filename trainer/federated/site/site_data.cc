@@ -13,7 +13,7 @@
 #include "libfrag/dataset/recipe/recipe_toml.h"
 #include "libfrag/secure_aggregation/refusal.h"
 #include "libfrag/weights/model_weights.h"
-#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/plan/choices.h"
 #include "trainer/auto/prepare/preparing.h"
 
 namespace frag::trainer {

@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "libfrag/base/random.h"
-#include "trainer/auto/eight_bits.h"
+#include "trainer/auto/encoder/eight_bits.h"
 #include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/metrics/scores.h"
 #include "trainer/model/heads/fitting.h"

@@ -3,8 +3,8 @@
 
 #include <catch2/catch.hpp>
 
-#include "trainer/auto/explaining.h"
-#include "trainer/auto/usual_encoder.h"
+#include "trainer/auto/encoder/usual_encoder.h"
+#include "trainer/auto/images/explaining.h"
 
 using namespace frag::trainer;
 

@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "trainer/auto/usual_encoder.h"
+#include "trainer/auto/encoder/usual_encoder.h"
 
 using namespace frag::trainer;
 

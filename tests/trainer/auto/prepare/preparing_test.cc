@@ -10,7 +10,7 @@
 #include "libfrag/image/formats/read.h"
 #include "tests/libfrag/fetch/test_mirror.h"
 #include "tests/support/support.h"
-#include "trainer/auto/prepare/choices.h"
+#include "trainer/auto/plan/choices.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The second stage of `fragtrain auto`: the encoder is tuned on rotated fragments in rounds, here
+// or on a grid, and joins the heads if held-out groups say that this is better.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+
+#include "trainer/auto/images/learned.h"
+#include "trainer/auto/images/tuning/held_back.h"
+#include "trainer/auto/images/tuning/training_plan.h"
+#include "trainer/auto/images/with_encoder.h"
+#include "trainer/grid/grid.h"
+
+namespace frag::trainer {
+
+struct NetworkTask {
+  const DatasetFolder& dataset;
+  Items items;  // images, in the folds of the first stage
+  HeldBack held;
+  TunedFragments fragments;
+  std::filesystem::path folder;  // for the job file, its dataset and its progress
+  std::uint64_t seed = 1;
+  AskedViews asked;
+  bool natural_frequencies = false;
+  Grid* grid = nullptr;  // null: it trains here
+  bool may_mix = true;   // as in TrainingBudget
+};
+
+class NetworkStage {
+ public:
+  NetworkStage(NetworkTask task, const Encoder& encoder);
+
+  // In seconds of two cores.
+  double least_seconds() const { return least_training_seconds(budget_); }
+  // For a run of those `minutes`. `has_time`: the user has given them.
+  TuningOffer offer(bool has_time, double minutes) const;
+
+  // The job's dataset, which has the images of all items. The first call writes it.
+  const GridData& data();
+  const Items& items() const { return task_.items; }
+  // Those that are not held back.
+  ItemRows training_rows() const;
+  bool has_begun(const std::string& key);
+
+  // Trains for about that time, or resumes the training whose `key` was the same. If the network
+  // stays, it changes the classifier, and the probabilities of the rows that it returns. Returns
+  // the rows that a verdict may rest on.
+  ItemRows run(Learned& learned, double seconds, const std::string& key);
+
+ private:
+  bool uses_grid() const { return task_.grid != nullptr && !task_.grid->has_failed(); }
+  void choose_colours(const Learned& learned);
+  void tell_times(const rounds::JobSpec& job, std::int64_t input) const;
+  Network train(double seconds, const std::string& key);
+  std::vector<float> logits_of(Network& network, const ViewScale& scale) const;
+
+  const NetworkTask task_;
+  TrainingBudget budget_;
+  std::optional<GridData> data_;
+};
+
+}  // namespace frag::trainer

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/pixels/network/map_plan.h"
+
+#include <algorithm>
+#include <cmath>
+
+#include "libfrag/base/json.h"
+#include "trainer/auto/plan/rules.h"
+#include "trainer/nn/models/unet_shape.h"
+#include "trainer/nn/network.h"
+
+namespace frag::trainer {
+
+std::int64_t MapScale::batch() const {
+  constexpr std::int64_t kLargestBatchOfMaps = 12;
+  return std::clamp(kBatchOfMaps * kInputOfMaps * kInputOfMaps / (input * input), kBatchOfMaps,
+                    kLargestBatchOfMaps);
+}
+
+double MapScale::seconds_of_steps(double steps) const {
+  return steps * static_cast<double>(batch() * input * input) * kSecondsOfTrainedPixel;
+}
+
+double MapScale::seconds_to_map(double pixels) const {
+  return pixels / static_cast<double>(shrink * shrink) * kSecondsOfMappedPixel;
+}
+
+MapScale scale_for(const LabelledArea& area) {
+  constexpr std::int64_t kStride = models::kUnetStride;
+  const auto by_regions = static_cast<std::int64_t>(area.thinnest / kPixelsAcrossRegion);
+  const std::int64_t shrink = std::clamp<std::int64_t>(
+      std::min(by_regions, area.edge / kInputOfMaps), 1, area.is_reduced ? 1 : kMostShrinkOfMaps);
+  return {shrink, std::clamp(area.edge / shrink / kStride * kStride, 2 * kStride, kInputOfMaps)};
+}
+
+double steps_for(const LabelledArea& area, const MapScale& scale, double seconds) {
+  const std::int64_t window = scale.input * scale.shrink;
+  const double of_pass = area.pixels / static_cast<double>(scale.batch() * window * window);
+  const double enough = of_pass * (area.is_sparse ? kPassesOfStrokes : kPassesOfMasks);
+  return std::max(kLeastStepsOfMaps, std::min(enough, seconds / scale.seconds_of_steps(1)));
+}
+
+double workers_in_quorum(std::int64_t workers) {
+  return std::ceil(kQuorum * static_cast<double>(std::min(workers, kMostNodes)));
+}
+
+std::string plan_map_job(const MapJob& job, const std::string& name) {
+  // Each node should take enough steps of its own. They drift apart in a round; one alone cannot.
+  constexpr double kLeastStepsOfNode = 100, kStepsTogether = 20, kStepsAlone = 100;
+  constexpr double kRateOfEncoder = 1e-3;
+  const std::int64_t nodes = std::clamp<std::int64_t>(
+      std::llround(job.steps / kLeastStepsOfNode), 1, std::min(job.workforce.workers, kMostNodes));
+  // A short training lacks steps more than large batches. So nodes halve theirs, and the
+  // aggregator's momentum lengthens what they agree on.
+  const std::int64_t batch = job.scale.batch() / (nodes == 1 ? 1 : 2);
+  const Json rule = nodes == 1 ? Json{{"name", "mean"}}
+                               : Json{{"name", "fedavgm"}, {"momentum", 0.5}, {"average", 0}};
+  const double own_steps = job.steps * static_cast<double>(job.scale.batch()) /
+                           static_cast<double>(batch) / workers_in_quorum(nodes);
+  const double share_of_batch = static_cast<double>(batch) / static_cast<double>(job.scale.batch());
+  const RoundPlan round = plan_round({.steps = nodes == 1 ? kStepsAlone : kStepsTogether,
+                                      .all_steps = own_steps,
+                                      .seconds_of_step = job.scale.seconds_of_steps(share_of_batch),
+                                      .weights = parameter_count(models::kUnet, 3, 2)},
+                                     job.workforce);
+  const double rounds = std::ceil(own_steps / round.steps);
+  const double rate = kRateOfEncoder * job.share_of_rate;
+  Json keys{{"name", name}, {"model", models::kUnet}};
+  if (!job.from.empty()) keys["from"] = job.from;
+  keys.update({{"input", job.scale.input},
+               {"nodes", nodes},
+               {"rounds", std::llround(rounds)},
+               {"quorum", kQuorum}});
+  Json local{{"batch", batch},
+             {"shrink", job.scale.shrink},
+             {"learning_rate", std::round(1e5 * rate) / 1e5}};
+  // A few boxes show neither the borders of a class nor how its staining varies.
+  if (job.pastes)
+    local.update({{"cutmix", 1}, {"augment", std::string(models::kUnetAugment) + ",stain"}});
+  return job_text(
+             keys, local,
+             {{"count", batch * std::llround(own_steps / rounds)}, {"seed", job.seed & INT64_MAX}},
+             rule) +
+         round.text;
+}
+
+}  // namespace frag::trainer

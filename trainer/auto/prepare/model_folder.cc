@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/prepare/model_folder.h"
+
+#include <array>
+#include <string>
+#include <vector>
+
+#include "libfrag/base/digest.h"
+#include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
+#include "libfrag/base/folder_change.h"
+#include "libfrag/base/text.h"
+#include "libfrag/fetch/copies/known_copies.h"
+#include "trainer/fit/run_folder.h"
+
+namespace frag::trainer {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* kTrainingCommand = "command.sha256";
+
+constexpr std::array kModelResults{kModelWeights, kModelRecord, kModelHeldOut, kModelReport,
+                                   kModelMap,     kModelCurves, kModelSheet};
+
+bool is_from_auto(const fs::path& model) {
+  const fs::path recipe = model / kModelRecipe;
+  return fs::is_regular_file(recipe) && read_file(recipe).starts_with(kRecipeTitle);
+}
+
+// `frag auto` is the same command as `fragtrain auto`, also with --verbose or --force.
+std::string digest_of_command(const std::string& command) {
+  std::vector<std::string> words = split_text(command, ' ');
+  if (words.front() == "frag") words.front() = "fragtrain";
+  for (const char* option : {"--verbose", "--force"}) std::erase(words, option);
+  return sha256_hex(join(words, " "));
+}
+
+bool continues(const fs::path& model, const std::string& command) {
+  const fs::path file = model / kModelTraining / kTrainingCommand;
+  return fs::exists(file) && read_file(file) == digest_of_command(command);
+}
+
+}  // namespace
+
+void check_model_folder(const fs::path& model, const DataRequest& request) {
+  const auto refuse = [&](const std::string& problem) {
+    throw Error(Errc::usage, model.string() + " " + problem);
+  };
+  if (!fs::exists(model)) return;
+  if (!fs::is_directory(model)) refuse("is a file; give -o a new folder");
+  if (fs::exists(model / kRunFile)) refuse("holds a training run; give -o a new folder");
+  if (is_from_auto(model)) {
+    if (fs::exists(model / kModelWeights) && !request.force && !continues(model, request.command))
+      refuse("holds a classifier; give -o a new folder, or add --force to replace it");
+    return;
+  }
+  std::vector<std::string> names{kModelRecipe, kModelPrevious, kModelTraining};
+  names.insert(names.end(), kModelResults.begin(), kModelResults.end());
+  std::error_code absent;
+  if (!fs::equivalent(model / kModelDataset, request.places.at(0), absent))
+    names.insert(names.end(), {kModelDataset, kModelGroups});
+  for (const std::string& name : names) {
+    if (fs::exists(model / name))
+      refuse("has a " + name + " that auto would replace; give -o a new folder");
+  }
+}
+
+void begin_model(const fs::path& model, const std::string& command) {
+  if (!is_from_auto(model))
+    write_file_atomic(model / kModelRecipe, std::string(kRecipeTitle) + "\n");
+  if (!fs::exists(model / kModelWeights)) {
+    fs::remove(model / kModelCurves);  // of a run that was stopped
+    return;
+  }
+  if (continues(model, command)) return;
+  make_folders(model / kModelPrevious);
+  for (const char* name : kModelResults) {
+    if (fs::exists(model / name)) rename_durable(model / name, model / kModelPrevious / name);
+  }
+}
+
+void begin_training(const fs::path& model, const std::string& command) {
+  make_folders(model / kModelTraining);
+  write_file_atomic(model / kModelTraining / kTrainingCommand, digest_of_command(command));
+}
+
+void end_training(const fs::path& model, const fs::path& dataset, bool has_trained) {
+  const fs::path folder = model / kModelTraining;
+  if (!fs::exists(folder)) return;
+  fs::remove(folder / kTrainingCommand);
+  fs::remove(folder / kTrainingFirstStage);
+  fs::remove(folder / kTrainingTestedKey);
+  remove_tree(folder / kTrainingProgress);
+  if (has_trained) return;
+  const bool has_copy = fs::exists(folder / kFolderOfCopy);
+  remove_tree(folder);
+  if (has_copy) forget_copy(dataset, {folder / kFolderOfCopy});
+}
+
+void end_model(const fs::path& model) {
+  std::error_code stays;  // such as a folder with other files in it
+  for (const char* name : kModelResults) fs::remove(model / kModelPrevious / name, stays);
+  fs::remove(model / kModelPrevious, stays);
+}
+
+}  // namespace frag::trainer
