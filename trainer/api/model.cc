@@ -136,7 +136,7 @@ std::vector<std::array<std::uint8_t, 3>> Model::colours() const {
 
 std::string Model::unit() const {
   const trainer::ModelCard& card = impl_->method->card();
-  if (card.target == trainer::Target::pixel) return "pixel";
+  if (const auto own = task_of(card.target).unit; !own.empty()) return std::string(own);
   return card.views.per_group ? "group" : "image";
 }
 
@@ -193,7 +193,7 @@ ModelReport Model::report(const fs::path& page, const ModelReportOptions& option
       warn_of_options_without_images(options.test, impl_->precision.has_value());
     warn_of_unused({{"--predictions", !options.test.predictions.empty()}},
                    "only an evaluation writes them");
-    if (!options.figures.empty() && card.target == trainer::Target::pixel) {
+    if (!options.figures.empty() && task_of(card.target).has_maps) {
       throw Error(Errc::usage,
                   "a classifier of pixels has no ROC curves; leave out " + spelled("--figures"));
     }

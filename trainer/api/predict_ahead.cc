@@ -67,7 +67,7 @@ void PredictRun::compute_on_grid(const PredictReader& reader) {
   };
   Grid grid(options_.invitation, options_.workers_only);
   GridParcels parcels(grid, how.model, card_, std::move(task));
-  PredictProgress progress("prepare", reader.files(), options_, of_pixels_);
+  PredictProgress progress("prepare", reader.files(), options_, way_.to_shorten);
   const std::int64_t cores = grid.owner_computes() ? compute_threads() : grid.workers();
   const auto send = [&](std::span<const MissingPart> some) {
     throw_if_stopped();
@@ -135,7 +135,7 @@ void PredictRun::compute_share(const PredictReader& reader) {
     is_whole[file] = bytes < kSmallFile && is_whole.size() >= kFilesOfShare * share.count;
     return !is_whole[file] || is_own(file);
   };
-  PredictProgress progress("predict", reader.files(), options_, of_pixels_);
+  PredictProgress progress("predict", reader.files(), options_, way_.to_shorten);
   std::map<std::size_t, std::size_t> pages;  // so far, by file
   std::uint64_t computed = 0;
   const auto compute_own = [&](std::span<const Picture> pictures) {

@@ -74,11 +74,18 @@ void compare_magnification(const ModelCard& card, const Picture& picture, std::i
                      true});
 }
 
+// An image has few views, whatever its size. An ordinary network takes one image at a time.
+WayOfPredicting way_for_images(const ModelCard& card) {
+  return {.unit = card.views.per_group ? "group" : "image",
+          .side_by_side_up_to = card.views.empty() ? 0 : kMaxEdge * kMaxEdge};
+}
+
 class ImagePrediction final : public PredictRun {
  public:
   ImagePrediction(const ReadyClassifier& model, const PredictInput& input,
                   const PredictOptions& options)
-      : PredictRun(model.classifier.card(), input, options),
+      : PredictRun(model.classifier.card(), input, options,
+                   way_for_images(model.classifier.card())),
         model_(model),
         predictor_(model.predictor),
         called_(model.classifier.card().classes.size()) {

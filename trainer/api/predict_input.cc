@@ -18,9 +18,6 @@
 namespace frag::trainer {
 namespace {
 
-// A map reads each part once, so it gains nothing from holding a larger image.
-constexpr std::int64_t kWholeBytesOfMaps = 16 << 20;
-
 void warn_of_options_for_other_input(const PredictInput& input, const PredictOptions& options) {
   const auto datasets = std::ranges::count_if(input.places, is_dataset_folder);
   const bool are_arrays = input.places.empty();
@@ -111,13 +108,13 @@ Notice for_prediction(Notice reason) {
 }
 
 PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
-                             const PredictOptions& options)
-    : side_by_side_(card.target == Target::pixel || !card.views.empty()),
+                             const PredictOptions& options, const WayOfPredicting& way)
+    : side_by_side_(way.side_by_side_up_to > 0),
       has_region_(!options.region.empty() || !options.image_table.empty()),
       region_(options.region),
       copies_images_(!options.map_folder.empty() || !options.outline_folder.empty() ||
                      !options.result_folder.empty() || !options.points_table.empty()) {
-  const bool of_pixels = card.target == Target::pixel;
+  const bool takes_whole = way.whole_bytes > 0;
   PictureRules rules = rules_of(card);
   rules.angles = options.angles;
   rules.split = options.split;
@@ -127,8 +124,8 @@ PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
   rules.as_cut = options.as_cut;
   rules.table = options.image_table;
   rules.fields = &fields_;
-  rules.for_views = rules.for_views || of_pixels;
-  if (of_pixels) rules.whole_bytes = kWholeBytesOfMaps;
+  rules.for_views = rules.for_views || takes_whole;
+  if (takes_whole) rules.whole_bytes = way.whole_bytes;
   read_otherwise(input, options.reading, rules);
   if (!options.channel_files.empty())
     rules.recipe.channel_files = channel_marks_of(options.channel_files);
@@ -139,7 +136,7 @@ PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
       (!rules.trained.pixel_sizes || (rules.trained.tile == 0 && !card.views.of_tiles))) {
     tell_remark({spelled("--pixel-size") +
                      " scales nothing, because the weights record no pixel size of tiles",
-                 !of_pixels});
+                 !takes_whole});
   }
   warn_of_unused(
       {{"--angles", options.angles != "0" && rules.recipe.fit == Fit::whole && !options.as_cut}},

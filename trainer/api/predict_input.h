@@ -25,6 +25,15 @@ struct PredictInput {
   std::vector<std::string> methods{};  // as in MeasuredResult, if one is written
 };
 
+// What a task says of its predictions.
+struct WayOfPredicting {
+  std::string unit;
+  std::int64_t side_by_side_up_to = 0;  // pixels of images that threads take one each
+  std::int64_t whole_bytes = 0;  // as in PictureRules, for a model that takes no tiles; else 0
+  bool can_resume = true;
+  std::string to_shorten{};  // advice of its own for a long prediction
+};
+
 // The same reason, with a remedy that a prediction has.
 Notice for_prediction(Notice reason);
 
@@ -34,7 +43,8 @@ inline constexpr const char* kWithdrawnImages = "withdrawn_images";
 class PredictReader {
  public:
   // All must outlive it. Errors as open_pictures(); Errc::usage for an invalid option.
-  PredictReader(const ModelCard& card, const PredictInput& input, const PredictOptions& options);
+  PredictReader(const ModelCard& card, const PredictInput& input, const PredictOptions& options,
+                const WayOfPredicting& way);
 
   std::size_t files() const;
   bool has_regions() const;

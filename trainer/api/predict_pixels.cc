@@ -25,16 +25,40 @@ std::string with_cell(std::string line, const std::string& cell) {
   return line.insert(line.size() - 1, "," + cell);
 }
 
+// A map reads each part once, so it gains nothing from holding a larger image.
+constexpr std::int64_t kWholeBytesOfMaps = 16 << 20;
+
+void check_shared_maps(const PredictOptions& options) {
+  const auto refuse_if = [](bool is_wrong, const char* why) {
+    if (is_wrong) throw Error(Errc::usage, why);
+  };
+  const bool has_grid = !options.invitation.empty();
+  refuse_if(options.probability_map && !options.result_folder.empty(),
+            "a result for a study has no probabilities; ask for them in a call of its own");
+  refuse_if(has_grid && options.features,
+            "a grid returns only classes; leave out the features or the invitation");
+  refuse_if(
+      (has_grid || !options.part.empty()) && options.probability_map,
+      "the probabilities of all pixels are too large to share; leave them out, or compute here");
+}
+
 class PixelPrediction final : public PredictRun {
  public:
   PixelPrediction(const std::string& name, PixelClassifier& classifier, double seconds_of_pixel,
                   const PredictInput& input, const PredictOptions& options)
-      : PredictRun(classifier.card, input, options),
+      : PredictRun(
+            classifier.card, input, options,
+            {.unit = "pixel",
+             .side_by_side_up_to = kSmallPicture,
+             .whole_bytes = kWholeBytesOfMaps,
+             .can_resume = !options.probability_map,
+             .to_shorten = "train again with a larger " + spelled("--micrometres-per-pixel")}),
         name_(name),
         classifier_(classifier),
         seconds_of_pixel_(seconds_of_pixel),
         group_rule_(input.places, options.group, !options.group.empty()),
         counted_(classifier.card.classes, options.leave_out) {
+    check_shared_maps(options);
     require_views(classifier, options.views);
     if (options.fragments_table.empty() && options.angles == "0" && options.tile.value_or(0) == 0 &&
         options.outline_form != "tiles")

@@ -13,8 +13,11 @@
 namespace frag::trainer {
 
 PredictProgress::PredictProgress(const std::string& phase, std::size_t files,
-                                 const PredictOptions& options, bool of_pixels)
-    : files_(files), options_(options), of_pixels_(of_pixels), progress_(phase, files, "images") {}
+                                 const PredictOptions& options, std::string to_shorten)
+    : files_(files),
+      options_(options),
+      to_shorten_(std::move(to_shorten)),
+      progress_(phase, files, "images") {}
 
 std::string PredictProgress::ways_to_shorten() const {
   std::vector<std::string> ways;
@@ -24,7 +27,7 @@ std::string PredictProgress::ways_to_shorten() const {
   ways.push_back(options_.invitation.empty() && options_.part.empty()
                      ? "share it with " + spelled("--invitation") + " or " + spelled("--part")
                      : "add machines");
-  if (of_pixels_) ways.push_back("train again with a larger " + spelled("--micrometres-per-pixel"));
+  if (!to_shorten_.empty()) ways.push_back(to_shorten_);
   return join(ways, ", or ");
 }
 

@@ -15,9 +15,9 @@ namespace frag::trainer {
 
 class PredictProgress {
  public:
-  // The options must outlive it.
+  // The options must outlive it. `to_shorten` as in WayOfPredicting.
   PredictProgress(const std::string& phase, std::size_t files, const PredictOptions& options,
-                  bool of_pixels);
+                  std::string to_shorten);
 
   // Before it computes images that take these seconds of one core. It takes the files after them to
   // be alike, and speaks whenever that makes the run far longer than it has said.
@@ -31,7 +31,7 @@ class PredictProgress {
 
   const std::size_t files_;
   const PredictOptions& options_;
-  const bool of_pixels_;
+  const std::string to_shorten_;
   Progress progress_;
   double announced_ = 0;
   std::mutex mutex_;  // guards the next two, which count files

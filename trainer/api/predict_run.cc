@@ -55,8 +55,8 @@ Json json_of_skipped(const std::vector<SkippedImage>& images) {
 }
 
 PredictRun::PredictRun(const ModelCard& card, const PredictInput& input,
-                       const PredictOptions& options)
-    : card_(card), input_(input), options_(options) {
+                       const PredictOptions& options, WayOfPredicting way)
+    : card_(card), input_(input), options_(options), way_(std::move(way)) {
   if (options.pixel_size != 0) require_range("--pixel-size", options.pixel_size, 1e-6, 1e6);
   if (options.default_pixel_size != 0)
     require_range("--default-pixel-size", options.default_pixel_size, 1e-6, 1e6);
@@ -75,13 +75,6 @@ PredictRun::PredictRun(const ModelCard& card, const PredictInput& input,
   refuse_if(has_part && folder_to_resume(options).empty(),
             spelled("--part") + " keeps its results beside the table; name that with " +
                 spelled("--output"));
-  refuse_if(of_pixels_ && options.probability_map && !options.result_folder.empty(),
-            "a result for a study has no probabilities; ask for them in a call of its own");
-  refuse_if(of_pixels_ && has_grid && options.features,
-            "a grid returns only classes; leave out the features or the invitation");
-  refuse_if(
-      of_pixels_ && (has_grid || has_part) && options.probability_map,
-      "the probabilities of all pixels are too large to share; leave them out, or compute here");
 }
 
 void PredictRun::open_files() {
@@ -101,7 +94,7 @@ Json PredictRun::compute_rest(const PredictReader& reader) {
   if (!options_.invitation.empty()) compute_on_grid(reader);
   write_line(header);
   {
-    PredictProgress progress("predict", reader.files(), options_, of_pixels_);
+    PredictProgress progress("predict", reader.files(), options_, way_.to_shorten);
     reader.read(kept_ ? &*kept_ : nullptr,
                 {.take = [&](std::span<const Picture> pictures) { take(pictures, progress); },
                  .left_out = std::bind_front(&PredictRun::leave_out, this),
@@ -122,10 +115,9 @@ Json PredictRun::compute_rest(const PredictReader& reader) {
 
 Predictions PredictRun::run() {
   const ThreadLimit threads(0);
-  const PredictReader reader(card_, input_, options_);
+  const PredictReader reader(card_, input_, options_, way_);
   if (!measured_.folder.empty()) begin_result(measured_.folder, input_.places);
-  const bool resumes =
-      !folder_to_resume(options_).empty() && !(of_pixels_ && options_.probability_map);
+  const bool resumes = !folder_to_resume(options_).empty() && way_.can_resume;
   if (resumes || !options_.invitation.empty()) {
     const Computing how = computing();
     kept_.emplace(Json{input_.weights, name_of(how.precision), how.options}, options_,
@@ -243,11 +235,7 @@ void PredictRun::take(std::span<const Picture> pictures, PredictProgress& progre
     if (kept_) kept_->keep(pictures[i], outcome);
     count(std::move(outcome));
   };
-  // An image has few views, whatever its size. An ordinary network takes one image at a time.
-  const std::int64_t side_by_side_up_to = of_pixels_            ? kSmallPicture
-                                          : card_.views.empty() ? 0
-                                                                : kMaxEdge * kMaxEdge;
-  for_each_picture(pictures, compute_new, side_by_side_up_to);
+  for_each_picture(pictures, compute_new, way_.side_by_side_up_to);
   for (std::size_t i = 0; i < pictures.size(); ++i) {
     if (!damage[i]) damage[i] = attempt([&] { conclude(i); });
     if (const std::optional<Notice>& reason = damage[i]) leave_out(pictures[i].name, *reason);
@@ -285,7 +273,7 @@ void PredictRun::keep_for_study(const ImageOutcome& outcome) {
 
 void PredictRun::finish_for_study() {
   measured_.model = input_.weights;
-  measured_.unit = of_pixels_ ? "pixel" : card_.views.per_group ? "group" : "image";
+  measured_.unit = way_.unit;
   measured_.classes = card_.classes;
   measured_.leave_out = options_.leave_out;
   measured_.colours = class_colours(card_);

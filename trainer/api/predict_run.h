@@ -52,8 +52,9 @@ class PredictRun {
   Predictions run();
 
  protected:
-  // All three must outlive it. Errc::usage for an invalid option.
-  PredictRun(const ModelCard& card, const PredictInput& input, const PredictOptions& options);
+  // The first three must outlive it. Errc::usage for an invalid option.
+  PredictRun(const ModelCard& card, const PredictInput& input, const PredictOptions& options,
+             WayOfPredicting way);
 
   const ModelCard& card() const { return card_; }
   const PredictInput& input() const { return input_; }
@@ -107,7 +108,7 @@ class PredictRun {
   const ModelCard& card_;
   const PredictInput& input_;
   const PredictOptions& options_;
-  const bool of_pixels_ = card_.target == Target::pixel;
+  const WayOfPredicting way_;
   RemarkList remarks_;
   std::optional<KeptWork> kept_;
   std::optional<TableOutput> table_;  // gets its lines at the end, if a partial one has them before

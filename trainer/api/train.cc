@@ -62,7 +62,7 @@ AutoRequest auto_request(const TrainOptions& options) {
                .force = options.force,
                .independent = options.independent,
                .command = options.command.empty() ? command_like(options) : options.command,
-               .per_pixel = options.per == "pixel"},
+               .target = options.per == "pixel" ? Target::pixel : Target::item},
       .model = options.output,
       .per_group = options.per == "group",
       .split = options.only_split,

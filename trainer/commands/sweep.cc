@@ -145,7 +145,7 @@ std::vector<std::string> splits_read(const SweepFile& file, const FitConfig& con
 
 // They leave this machine only if a run learns from them.
 CopyOptions masks_for(const std::vector<const SweepRun*>& runs, const Catalog& catalog) {
-  const auto maps = [](const SweepRun* run) { return target_of(run->config) == Target::pixel; };
+  const auto maps = [](const SweepRun* run) { return task_of(target_of(run->config)).has_maps; };
   if (!catalog.has_masks() || std::ranges::none_of(runs, maps)) return {};
   return {catalog.mask_classes()};
 }

@@ -31,7 +31,7 @@ inline InputShape shape_to_train(const Catalog& catalog, std::int64_t edge, cons
                                  Target target = Target::item) {
   InputShape shape = natural_shape(catalog, edge);
   shape.pads = spec.pad;
-  if (target == Target::pixel) shape.window = edge * spec.shrink;
+  if (task_of(target).has_maps) shape.window = edge * spec.shrink;
   return shape;
 }
 

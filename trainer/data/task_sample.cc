@@ -68,7 +68,7 @@ LoaderPlan plan_of_task(const TaskSample& sample, const TrainSettings& settings,
 
 LoaderPlan plan_of_task(const Catalog& catalog, const TaskSample& sample,
                         const TrainSettings& settings, InputShape shape, std::int64_t earlier) {
-  check_rotation(settings, catalog, shape.window > 0 ? Target::pixel : Target::item);
+  if (shape.window == 0) check_rotation(settings, catalog);
   return {.sample = sample.spec,
           .epochs = length_of_task(settings, sample.list.size()).epochs,
           .batch = settings.batch,
@@ -94,8 +94,7 @@ std::int64_t distinct_fragments(const LoaderPlan& plan) {
   return std::unique(ids.begin(), ids.end()) - ids.begin();
 }
 
-void check_rotation(const TrainSpec& local, const Catalog& catalog, Target target) {
-  if (target == Target::pixel) return;
+void check_rotation(const TrainSpec& local, const Catalog& catalog) {
   const bool is_whole = catalog.recipe().fit == Fit::whole;
   if (local.pad && !is_whole) {
     throw Error(Errc::bad_input,

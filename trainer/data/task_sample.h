@@ -48,8 +48,7 @@ LoaderPlan plan_of_task(const Catalog& catalog, const TaskSample& sample,
 // The number of different fragments that such a plan reads.
 std::int64_t distinct_fragments(const LoaderPlan& plan);
 
-// Throws Errc::bad_input if `local` pads tiles, or rotates whole images without padding them. The
-// windows of a network of pixels can always be rotated.
-void check_rotation(const TrainSpec& local, const Catalog& catalog, Target target);
+// Throws Errc::bad_input if `local` pads tiles, or rotates whole images without padding them.
+void check_rotation(const TrainSpec& local, const Catalog& catalog);
 
 }  // namespace frag::trainer

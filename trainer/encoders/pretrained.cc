@@ -253,7 +253,7 @@ std::string model_of(const Pretrained& pretrained, const std::optional<std::stri
 
 std::int64_t input_of(const Pretrained& pretrained, const std::string& model) {
   const ModelInfo& info = model_info(model);
-  const bool fits = pretrained.maps_pixels() == (info.target == Target::pixel);
+  const bool fits = pretrained.maps_pixels() == task_of(info.target).has_maps;
   return pretrained.input > 0 && fits ? pretrained.input : info.input;
 }
 

@@ -244,27 +244,20 @@ void Fit::keep_what_is_new() {
 void Fit::measure(HistoryLine& line) {
   if (!validation_) return;
   const Training::Averaged averaged(*training_);
-  std::vector<float> logits;
+  SetScore score;
   try {
-    if (network_->card().target == Target::pixel) {
-      const PixelScore score = network_->score_pixels(*validation_);
-      line.val_accuracy = score.accuracy;
-      line.val_loss = score.cross_entropy;
-      return;
-    }
-    logits = network_->logits(*validation_);
+    score = network_->score(*validation_);
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input) throw;
     throw LossNotFinite("after epoch " + std::to_string(line.epoch) + " " + error.what() +
                         "; try a lower learning rate");
   }
   const std::size_t classes = network_->card().classes.size();
+  const bool calibrates = task_.plan().chooses() && !score.logits.empty();
   network_->set_temperature(
-      task_.plan().chooses() ? fitted_temperature(logits, classes, validation_->labels()) : 1);
-  const std::vector<float> rows = softmax(std::move(logits), classes);
-  const Probabilities probabilities(rows, classes);
-  line.val_accuracy = accuracy_of(validation_->labels(), most_probable(probabilities));
-  line.val_loss = cross_entropy(probabilities, validation_->labels());
+      calibrates ? fitted_temperature(score.logits, classes, validation_->labels()) : 1);
+  line.val_accuracy = score.accuracy;
+  line.val_loss = score.cross_entropy;
 }
 
 Checkpoint Fit::checkpoint(const TrainPosition& position) const {

@@ -89,8 +89,8 @@ Json with_defaults_of_model(Json given, const ModelInfo& model, bool learned) {
   const UsualRates usual = usual_rates(chosen.optimizer, model);
   // Adapters begin at zero, and must move further than the weights of a transformer may.
   const bool is_delicate = model.name == kTransformer && given.value("adapters", Json(0)) == 0;
-  double share = is_delicate ? kLearnedShare * kLearnedShare : kLearnedShare;
-  if (model.target == Target::pixel) share = 1;  // its usual rate is that for a learned encoder
+  const double share =
+      model.expects_encoder ? 1 : kLearnedShare * (is_delicate ? kLearnedShare : 1);
   fill(given, "batch", model.batch);
   fill(given, "learning_rate", usual.learning_rate * (learned ? share : 1));
   fill(given, "momentum", chosen.has_momentum() ? usual.momentum : 0.0);

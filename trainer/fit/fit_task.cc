@@ -85,15 +85,15 @@ FitTask::FitTask(const FitConfig& config, Access& access, const FitPlan& plan)
   }
   if (settings_.freeze != 0 && !pretrained_ && !module_)
     throw Error(Errc::usage, "--freeze would keep random weights; give learned ones with --from");
-  if (model_.target == Target::item && !settings_.pad &&
-      parse_augmentation(settings_.augment).rotate &&
+  if (shape_.window > 0) return;  // a window is cut from the source, whatever the tiles
+  if (!settings_.pad && parse_augmentation(settings_.augment).rotate &&
       access.catalog().recipe().fit == frag::Fit::whole) {
     throw Error(Errc::usage,
                 "--augment rotate needs the surroundings of a fragment, but here a fragment is a "
                 "whole image; use turns instead, or add --pad true if each shows one object on a "
                 "plain ground");
   }
-  check_rotation(settings_, access.catalog(), model_.target);
+  check_rotation(settings_, access.catalog());
 }
 
 Json FitTask::identity() const {

@@ -96,9 +96,13 @@ Json calls_of_maps(const models::Model& model, const ModelCard& card) {
 
 }  // namespace
 
+Json Network::calls_for_maps() {
+  impl_->model->eval();
+  return calls_of_maps(*impl_->model, card());
+}
+
 Json Network::calls_for_features(const std::set<std::int64_t>& edges) {
   impl_->model->eval();
-  if (card().target == Target::pixel) return calls_of_maps(*impl_->model, card());
   if (feature_count() == 0 || card().precision != Precision::full) return {};
   Json lists = Json::object();
   for (const std::int64_t edge : edges) {

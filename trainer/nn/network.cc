@@ -57,12 +57,13 @@ const models::Kind& kind_of(const ModelCard& card, const std::string& what) {
   const models::Kind* kind = models::find_kind(card.model);
   if (kind == nullptr)
     throw Error(Errc::bad_input, what + ": unknown model \"" + card.model + "\"");
-  if (kind->target == Target::pixel && card.shrink == 0) {
+  const bool has_maps = task_of(kind->target).has_maps;
+  if (has_maps && card.shrink == 0) {
     throw Error(Errc::usage,
                 "the model unet gives a class to each pixel, so it is no encoder of images; only "
                 "auto, fit, sweep and submit train it");
   }
-  if (kind->target != Target::pixel && card.shrink > 0)
+  if (!has_maps && card.shrink > 0)
     throw Error(Errc::bad_input, what + ": only the model unet has a shrink");
   const bool has_patches = card.model == kTransformer;
   const std::int64_t smallest = has_patches ? card.transformer.patch : kind->smallest_input;
@@ -177,7 +178,8 @@ const std::vector<ModelInfo>& list_models() {
                       .momentum = kind.defaults.momentum,
                       .weight_decay = kind.defaults.weight_decay,
                       .settings = kind.defaults.settings,
-                      .target = kind.target});
+                      .target = kind.target,
+                      .expects_encoder = kind.defaults.expects_encoder});
     }
     return list;
   }();

@@ -47,6 +47,7 @@ struct ModelInfo {
   double weight_decay = 0;
   Json settings = Json::object();  // further keys of train_keys(); the rates are for its optimizer
   Target target = Target::item;
+  bool expects_encoder = false;  // its rate is that for one that has learned
 };
 
 const std::vector<ModelInfo>& list_models();
@@ -98,9 +99,10 @@ struct PixelAnswers {
   std::vector<float> features;       // [kUnetFeatures, rows / kUnetCell, columns / kUnetCell]
 };
 
-// Over labelled pixels.
-struct PixelScore {
+// Over the labelled fragments or pixels of a set, without the temperature.
+struct SetScore {
   double accuracy = 0, cross_entropy = 0;
+  std::vector<float> logits{};  // as Network::logits(), unless the set has masks
 };
 
 class Network {
@@ -242,15 +244,17 @@ class Network {
   PixelAnswers map_pixels(const Image& image, int views = 1);
   // Multiplies the odds of each class by its factor, which is positive. Not once it is packed.
   void weigh_classes(std::span<const double> factors);
-  // Against the masks of the set.
-  PixelScore score_pixels(const FragmentSet& set);
+
+  // For any network. Throws NoNumbers as logits().
+  SetScore score(const FragmentSet& set);
 
   // The network as a job's `calls` (docs/reference/calls.md): view_features() for inputs of these
   // edges, or a training with these settings. Null if it has no features(), or is to compute them
-  // in less than 32 bits. A network of pixels gives map_pixels() for any size instead. Not while it
-  // computes.
+  // in less than 32 bits. Not while it computes.
   Json calls_for_features(const std::set<std::int64_t>& edges);
   Json calls_for_training(const TrainSpec& spec);
+  // The same for map_pixels() of any size.
+  Json calls_for_maps();
 
   // These change the card. See fitted_temperature() in metrics/calibration.h, and data/texture.h.
   void set_temperature(double temperature);

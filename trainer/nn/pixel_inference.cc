@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A network of pixels applied to images, and to fragments with masks.
+// A network of pixels applied to images, and the score of any network.
 #include <ATen/Functions.h>
 #include <ATen/Parallel.h>
 
@@ -15,6 +15,8 @@
 #include <vector>
 
 #include "libfrag/base/stop.h"
+#include "trainer/evaluation/metrics/probabilities.h"
+#include "trainer/evaluation/metrics/scores.h"
 #include "trainer/nn/models/unet_shape.h"
 #include "trainer/nn/network.h"
 #include "trainer/nn/network_impl.h"
@@ -91,10 +93,17 @@ void Network::weigh_classes(std::span<const double> factors) {
     by_class[static_cast<std::int64_t>(c)].add_(std::log(factors[c]));
 }
 
-PixelScore Network::score_pixels(const FragmentSet& set) {
+SetScore Network::score(const FragmentSet& set) {
+  if (set.shape().window == 0) {
+    std::vector<float> own = logits(set);
+    const std::vector<float> rows = softmax(own, card().classes.size());
+    const Probabilities probabilities(rows, card().classes.size());
+    return {accuracy_of(set.labels(), most_probable(probabilities)),
+            cross_entropy(probabilities, set.labels()), std::move(own)};
+  }
   constexpr double kLeastProbability = 1e-12;
   double labelled = 0;
-  PixelScore sums;
+  SetScore sums;
   for (std::size_t i = 0; i < set.size(); ++i) {
     const std::vector<float> planes = map_pixels(set.image(i)).probabilities;
     const std::span<const std::uint8_t> mask = set.mask(i);

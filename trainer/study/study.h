@@ -151,7 +151,7 @@ struct Study {
   std::optional<std::size_t> within{};  // the only factor whose levels share their specimens
 
   const MeasuredResult& model() const { return results.front(); }
-  bool has_maps() const { return model().unit == "pixel"; }
+  bool has_maps() const { return model().has_maps(); }
   CountedClasses counted() const { return {model().classes, options.leave_out}; }
   // Of the measured images of one condition, or of all; ascending, each once, and 0 for unknown.
   std::vector<double> pixel_sizes(PixelSizeOf size = &StudyImage::pixel_of_map,

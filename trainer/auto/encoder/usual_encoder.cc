@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "libfrag/base/option_names.h"
 #include "libfrag/dataset/fragment_shape.h"
 #include "trainer/auto/plan/choices.h"
 #include "trainer/encoders/hub/hub.h"
@@ -93,6 +94,16 @@ FeatureHome home_under_layers(const Encoder& encoder, const Network& network) {
   FeatureHome home = encoder.home(network);
   std::swap(home.facts, home.twin);
   return home;
+}
+
+void warn_of_encoder_options(const EncoderRequest& given) {
+  warn_of_unused({{"--model", given.model.has_value()},
+                  {"--input", given.input.has_value()},
+                  {"--pooling", !given.pooling.empty()},
+                  {"--depths", !given.depths.empty()},
+                  {"--precision", given.precision != Precision::automatic},
+                  {"--features", !given.features.empty()}},
+                 "this classifier has no encoder");
 }
 
 std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,

@@ -39,4 +39,7 @@ FeatureHome home_under_layers(const Encoder& encoder, const Network& network);
 std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pretrained> named,
                                       const Catalog& catalog, std::string& problem);
 
+// For a model that has no encoder.
+void warn_of_encoder_options(const EncoderRequest& given);
+
 }  // namespace frag::trainer

@@ -8,6 +8,7 @@
 
 #include "trainer/auto/prepare/items.h"
 #include "trainer/model/classifier.h"
+#include "trainer/model/heads/bags.h"
 
 namespace frag::trainer {
 
@@ -23,6 +24,7 @@ struct Learned {
   std::vector<float> without_similar{};       // as in Trial
   bool wants_tuning = false;                  // by the TuningOffer that it had
   std::optional<double> spared_seconds{};     // of the views that it left out for that
+  std::optional<ItemRows> tested{};           // the rows that a verdict may rest on; absent: all
 };
 
 }  // namespace frag::trainer

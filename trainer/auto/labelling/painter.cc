@@ -50,7 +50,7 @@ Painter::Painter(const LabellingRequest& request, std::string strokes)
     : folder_(request.images),
       pattern_(std::move(strokes)),
       seed_(request.seed),
-      images_(request, true),
+      images_(request, Target::pixel),
       made_(features_for_painting(images_, request)) {}
 
 std::size_t Painter::width() const {

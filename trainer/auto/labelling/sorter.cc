@@ -54,7 +54,7 @@ std::vector<ViewScale> usual_scales(const Catalog& catalog, const Network& netwo
 }  // namespace
 
 Sorter::Sorter(const LabellingRequest& request, double seconds)
-    : seed_(request.seed), images_(request, false), space_(lay_out(request, seconds)) {}
+    : seed_(request.seed), images_(request, Target::item), space_(lay_out(request, seconds)) {}
 
 FeatureSpace Sorter::lay_out(const LabellingRequest& request, double seconds) {
   const DatasetFolder& dataset = *images_.data.folder;

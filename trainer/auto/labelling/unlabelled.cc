@@ -34,7 +34,7 @@ void check_labelling_folders(const LabellingRequest& request) {
 
 }  // namespace
 
-Unlabelled::Unlabelled(const LabellingRequest& request, bool for_pixels) {
+Unlabelled::Unlabelled(const LabellingRequest& request, Target target) {
   const ThreadLimit threads(0);
   check_labelling_folders(request);
   std::optional<Pretrained> named;
@@ -53,7 +53,7 @@ Unlabelled::Unlabelled(const LabellingRequest& request, bool for_pixels) {
   std::vector<KeyText> keys{{"labels", fs::absolute(request.folder / kUnlabelledTable)},
                             {"group", ""},
                             {"split", "train"}};
-  if (for_pixels && !asked.states("field"))
+  if (task_of(target).has_maps && !asked.states("field"))
     keys.emplace_back("field", "all");  // strokes may lie anywhere
   std::vector<Event> told;
   {
@@ -64,7 +64,7 @@ Unlabelled::Unlabelled(const LabellingRequest& request, bool for_pixels) {
                    .force = true,
                    .allows_one_class = true,
                    .blends_dyes = !request.from_scratch && (!named || named->mean.size() <= 3),
-                   .per_pixel = for_pixels},
+                   .target = target},
                   request.folder, data);
     told = held.events();
   }

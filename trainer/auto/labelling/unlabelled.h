@@ -30,7 +30,7 @@ struct LabellingRequest {
 struct Unlabelled {
   // Tells the images that are left out, and any notes. Errc::usage if `folder` has other files,
   // and for more than kMostUnlabelled images; others as prepare_data().
-  Unlabelled(const LabellingRequest& request, bool for_pixels);
+  Unlabelled(const LabellingRequest& request, Target target);
 
   const Catalog& catalog() const { return data.folder->catalog(); }
 

@@ -257,8 +257,8 @@ class PixelLearner {
   }
 
   // Tests one image with each smoothing.
-  void test_image(const Picture& picture, const PixelContest& contest,
-                  std::vector<ImageTest>& tests, const Advance& advance) {
+  void test_image(const Picture& picture, const PixelContest& contest, std::span<ImageTest> tests,
+                  const Advance& advance) {
     const std::uint32_t source = picture.source.value();
     LearnedImage& image = images_.at(source);
     const std::size_t k = best_of(contest.counts, image.fold);
@@ -285,29 +285,21 @@ class PixelLearner {
 
   // A fold's features and smoothing are those that the other folds favour.
   void test_folds(const PixelContest& contest) {
-    std::map<std::uint32_t, std::vector<ImageTest>> tests;
-    for (std::size_t i = 0; i < sources_.size() * kSmoothings.size(); ++i) {
-      const std::size_t place = i / kSmoothings.size();
-      const std::uint32_t source = sources_[place];
-      tests[source].emplace_back(std::string(table().name(source)), images_.at(source).group,
-                                 classes().size(), is_example(place, sources_.size()));
-    }
-    WorstImage worst;
+    ImageTests tests(task_.images, sources_, classes(), kSmoothings.size());
     task_.images.for_each(sources_, nullptr, "validate",
                           [&](const Picture& picture, const Advance& advance) {
-                            test_image(picture, contest, tests.at(picture.source.value()), advance);
-                            worst.consider(tests.at(picture.source.value()));
+                            test_image(picture, contest, tests.of(picture.source.value()), advance);
+                            tests.complete(picture.source.value());
                           });
     std::vector smoothed(kSmoothings.size(), HeldOutCounts(folds_, PixelCounts(classes().size())));
-    for (const auto& [source, own] : tests) {
-      for (std::size_t i = 0; i < own.size(); ++i)
-        smoothed[i][images_.at(source).fold].add(own[i].counts());
+    for (const auto& [source, image] : images_) {
+      for (std::size_t i = 0; i < smoothed.size(); ++i)
+        smoothed[i][image.fold].add(tests.of(source)[i].counts());
     }
-    for (auto& [source, own] : tests) {
+    test_ = std::move(tests).joined([&](std::uint32_t source, auto own, PixelTest& all) {
       const std::uint32_t fold = images_.at(source).fold;
-      own[best_of(smoothed, fold)].move_to(test_, task_.images.coverage_of(source), fold);
-    }
-    show_worst_first(test_);
+      own[best_of(smoothed, fold)].move_to(all, task_.images.coverage_of(source), fold);
+    });
     made_.smoothing = kSmoothings[best_of(smoothed)];
     tell_choice(
         {"smoothing", format_fixed(made_.smoothing, 1) + " px", "the best of 0, 1.5 and 4"});
@@ -370,7 +362,6 @@ class PixelLearner {
     } else {
       made_.encoder.reset();
     }
-    test_.trial.group_names = task_.images.data().group_names;
     made_.shares = mean_shares(test_.trial);
     test_.verdict = judge(test_.trial);
     if (tested_share_ < 1 && folds_ > 1)

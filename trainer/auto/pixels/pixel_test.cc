@@ -104,8 +104,23 @@ void ImageTest::move_to(PixelTest& test, std::optional<double> coverage,
   if (is_shown_) test.examples.push_back(std::move(example_));
 }
 
+ImageTests::ImageTests(const LabelledImages& images, const std::vector<std::uint32_t>& sources,
+                       const std::vector<std::string>& classes, std::size_t variants)
+    : all_(classes, images) {
+  constexpr std::uint64_t kExamples = 6;
+  all_.trial.group_names = images.data().group_names;
+  const std::vector<std::uint64_t> shown = scattered(sources.size(), kExamples);
+  for (std::size_t i = 0; i < sources.size() * variants; ++i) {
+    const std::uint32_t source = sources[i / variants];
+    tests_[source].emplace_back(std::string(images.catalog().sources().name(source)),
+                                images.data().groups[source], classes.size(),
+                                std::ranges::binary_search(shown, i / variants));
+  }
+}
+
 // It is not known yet which of an image's tests will count, so one stays while it could be worst.
-void WorstImage::consider(std::span<ImageTest> tests) {
+void ImageTests::complete(std::uint32_t source) {
+  const std::span<ImageTest> tests = of(source);
   for (ImageTest& test : tests) test.measure_regions();
   if (tests.front().counts().all() == 0) return;
   const auto range_of = [](std::span<ImageTest> some) {
@@ -114,24 +129,27 @@ void WorstImage::consider(std::span<ImageTest> tests) {
     return std::pair(accuracy(*least), accuracy(*most));
   };
   const std::lock_guard lock(mutex_);
-  kept_.push_back(tests);
+  worst_.push_back(tests);
   double bound = 1;
-  for (const std::span<ImageTest> one : kept_) bound = std::min(bound, range_of(one).second);
-  std::erase_if(kept_, [&](std::span<ImageTest> one) {
+  for (const std::span<ImageTest> one : worst_) bound = std::min(bound, range_of(one).second);
+  std::erase_if(worst_, [&](std::span<ImageTest> one) {
     if (range_of(one).first <= bound && range_of(one).first < 1) return false;
     for (ImageTest& test : one) test.forget_mistakes();
     return true;
   });
 }
 
-void show_worst_first(PixelTest& test) {
-  if (test.mistaken.empty()) return;
+PixelTest ImageTests::joined(const Move& move) && {
+  PixelTest test = std::move(all_);
+  for (auto& [source, own] : tests_) move(source, own, test);
+  if (test.mistaken.empty()) return test;
   MapExample worst = std::move(std::ranges::min_element(test.mistaken, {}, [](const auto& one) {
                                  return one.first;
                                })->second);
   test.mistaken.clear();
   std::erase_if(test.examples, [&](const MapExample& one) { return one.name == worst.name; });
   test.examples.insert(test.examples.begin(), std::move(worst));
+  return test;
 }
 
 VerdictWarning warning_of_sample(double share, bool more_time_helps) {
@@ -142,21 +160,10 @@ VerdictWarning warning_of_sample(double share, bool more_time_helps) {
                          " other images with fragtrain eval."};
 }
 
-bool is_example(std::size_t place, std::size_t images) {
-  constexpr std::uint64_t kExamples = 6;
-  return std::ranges::binary_search(scattered(images, kExamples), place);
-}
-
 PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images, int views) {
   const std::vector<std::string>& classes = classifier.card.classes;
   const std::vector<std::uint32_t>& sources = images.sources();
-  std::map<std::uint32_t, ImageTest> tests;
-  for (std::size_t i = 0; i < sources.size(); ++i) {
-    tests.try_emplace(sources[i], std::string(images.catalog().sources().name(sources[i])),
-                      images.data().groups[sources[i]], classes.size(),
-                      is_example(i, sources.size()));
-  }
-  WorstImage worst;
+  ImageTests tests(images, sources, classes);
   std::atomic<std::uint64_t> unfamiliar = 0;
   images.for_each(sources, &classifier.card, "measure", [&](const Picture& picture) {
     const std::uint32_t source = picture.source.value();
@@ -166,16 +173,14 @@ PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images,
     if (made.unfamiliar > 1) ++unfamiliar;
     for (std::size_t tile = 0; tile < map.tiles(); ++tile) {
       const Box box = map.box_of(tile);
-      tests.at(source).add(*picture.pixels, box, labels.part(box), map.part(box));
+      tests.of(source).front().add(*picture.pixels, box, labels.part(box), map.part(box));
     }
-    worst.consider({&tests.at(source), 1});
+    tests.complete(source);
   });
-  PixelTest test(classes, images);
+  PixelTest test = std::move(tests).joined(
+      [](std::uint32_t, auto own, PixelTest& all) { own.front().move_to(all); });
   test.trial.guessed_shares = classifier.shares;
-  test.trial.group_names = images.data().group_names;
   test.trial.is_foreign = is_foreign_batch(unfamiliar, sources.size());
-  for (auto& [source, one] : tests) one.move_to(test);
-  show_worst_first(test);
   test.verdict = judge(test.trial);
   warn_if_seen(test.verdict, count_seen(sources, classifier.card, images.catalog()));
   return test;

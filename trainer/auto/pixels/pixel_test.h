@@ -4,6 +4,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <mutex>
 #include <span>
 #include <string>
@@ -60,25 +62,30 @@ class ImageTest {
   std::vector<bool> is_joined_;
 };
 
-// Lets only the worst images so far keep the windows with their mistakes. Thread-safe.
-class WorstImage {
+// The tests of several images. Only the worst so far keep the windows with their mistakes.
+class ImageTests {
  public:
-  // The tests of one image, which are complete and must not move. It has their regions measured.
-  void consider(std::span<ImageTest> tests);
+  // Each of the sources gets that many tests, of which one will count.
+  ImageTests(const LabelledImages& images, const std::vector<std::uint32_t>& sources,
+             const std::vector<std::string>& classes, std::size_t variants = 1);
+
+  // These two may be called on any thread, each source on one.
+  std::span<ImageTest> of(std::uint32_t source) { return tests_.at(source); }
+  void complete(std::uint32_t source);
+
+  // `move` calls move_to() of the one that counts. The worst example comes first.
+  using Move = std::function<void(std::uint32_t source, std::span<ImageTest>, PixelTest&)>;
+  PixelTest joined(const Move& move) &&;
 
  private:
-  std::mutex mutex_;
-  std::vector<std::span<ImageTest>> kept_;
+  PixelTest all_;
+  std::map<std::uint32_t, std::vector<ImageTest>> tests_;
+  std::mutex mutex_;  // guards `worst_`
+  std::vector<std::span<ImageTest>> worst_;
 };
-
-// Call after all move_to().
-void show_worst_first(PixelTest& test);
 
 // Only that share of the labelled windows was tested.
 VerdictWarning warning_of_sample(double share, bool more_time_helps);
-
-// Whether the image at that place among this many is an example in the report.
-bool is_example(std::size_t place, std::size_t images);
 
 // Maps all of these images, as `predict` does. The verdict warns of those that training has seen.
 PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images, int views = 1);

@@ -73,7 +73,7 @@ bool cut_unless_tars(const DataRequest& request, const fs::path& model, Prepared
 }
 
 void require_labels(const DataRequest& request, const Catalog& catalog) {
-  if (request.per_pixel) return catalog.require_masks();
+  if (task_of(request.target).has_maps) return catalog.require_masks();
   if (!request.allows_one_class) require_two_classes(catalog.classes(), catalog.recipe().labels);
 }
 
@@ -110,9 +110,9 @@ void open_for_model(const DataRequest& request, const fs::path& model, PreparedD
   make_folders(model);
 }
 
-void describe_given(const Catalog& catalog, bool per_pixel) {
+void describe_given(const Catalog& catalog, bool for_maps) {
   const Recipe& recipe = catalog.recipe();
-  if (!per_pixel) {
+  if (!for_maps) {
     tell_choice({"tile",
                  recipe.fit == Fit::whole ? "whole images" : std::to_string(recipe.tile) + " px",
                  "as in the dataset"});
@@ -153,9 +153,9 @@ std::string origin_of_labels(const LabelRule& rule) {
   return {};
 }
 
-Choice choice_of_labels(const Catalog& catalog, bool per_pixel) {
+Choice choice_of_labels(const Catalog& catalog, bool for_maps) {
   return {"labels",
-          (per_pixel ? "" : format_count(catalog.classes().size()) + " classes in ") +
+          (for_maps ? "" : format_count(catalog.classes().size()) + " classes in ") +
               count_of(catalog.sources().size(), "image"),
           origin_of_labels(catalog.recipe().labels)};
 }
@@ -199,18 +199,18 @@ PreparedData prepare_data(const DataRequest& request, const fs::path& model) {
     keeps_splits = cut_unless_tars(request, model, data);
   } else {
     require_no_recipe(request);
-    data.per_pixel = request.per_pixel;
-    if (data.per_pixel) request.before_pixels();
+    data.target = request.target;
+    request.check_target(data.target);
     if (kind == DataKind::mirrors) copy_for_model(request, model, data);
     if (kind == DataKind::dataset) {
       open_for_model(request, model, data);
       request.before_writing();
     }
-    describe_given(data.folder->catalog(), data.per_pixel);
+    describe_given(data.folder->catalog(), data.is_for_maps());
     const Catalog& catalog = data.folder->catalog();
     request.before_working(workload_of_dataset(catalog, request), catalog.recipe());
   }
-  tell_choice(choice_of_labels(data.folder->catalog(), data.per_pixel));
+  tell_choice(choice_of_labels(data.folder->catalog(), data.is_for_maps()));
   find_groups(request, keeps_splits, data);
   const fs::path table = model / kModelGroups;
   if (is_own) store_groups(table, request, keeps_splits, data);

@@ -114,12 +114,13 @@ DataRequest with_proposals(DataRequest request, const fs::path& images, Prepared
   std::vector<KeyText> completed = request.keys;
   for (const Proposal& proposal : survey.proposals)
     completed.emplace_back(proposal.key, proposal.value);
-  data.per_pixel = request.per_pixel ||
-                   (request.masks == MaskSearch::without_classes &&
-                    (survey.has_other_labels || scope.labels.states("labels") || has_table) &&
-                    AskedRecipe(request.recipe, completed).provisional().labels.within_sources());
+  const bool has_found_masks =
+      request.masks == MaskSearch::without_classes &&
+      (survey.has_other_labels || scope.labels.states("labels") || has_table) &&
+      AskedRecipe(request.recipe, completed).provisional().labels.within_sources();
+  data.target = has_found_masks ? Target::pixel : request.target;
   for (const Proposal& proposal : survey.proposals) {
-    if (proposal.key == "dyes" && data.per_pixel && request.keeps_dyes_of_pixels) {
+    if (proposal.key == "dyes" && request.keeps_dyes(data.target)) {
       data.has_kept_dyes = true;
       continue;
     }
@@ -315,7 +316,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   if (given.is_unpacked() && !request.recipe.empty())
     given.enter_top_folder(labels_text(AskedRecipe(request.recipe, {}).provisional().labels));
   request = with_proposals(std::move(request), images, data);
-  if (data.per_pixel) request.before_pixels();
+  request.check_target(data.target);
   const Recipe provisional = with_auto_defaults(request, false).provisional();
   Survey survey = survey_for_model(images, provisional);
   require_apart(images, fs::absolute(model), survey.scan);
@@ -323,7 +324,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   data.states_specimens = states_all_specimens(survey.scan, provisional.labels);
   if (!provisional.labels.table.empty()) data.learned_splits = splits_besides_test(survey.scan);
   const SlideCount slides = count_slides(survey);
-  if (data.per_pixel && slides.are_usual() && is_resolution_open(request)) {
+  if (data.is_for_maps() && slides.are_usual() && is_resolution_open(request)) {
     if (const auto size = resolution_for_slides(survey, provisional.labels, request.decoder)) {
       request.keys.emplace_back("micrometres_per_pixel", shortest_text(static_cast<float>(*size)));
       survey = survey_for_model(images, with_auto_defaults(request, false).provisional());
@@ -331,7 +332,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   }
   const AskedRecipe completed = with_auto_defaults(request, slides.are_usual());
   const SettledRecipe settled =
-      data.per_pixel ? recipe_for_pixels(request, completed) : settle_recipe(completed, survey);
+      data.is_for_maps() ? recipe_for_pixels(request, completed) : settle_recipe(completed, survey);
   CutOptions options;
   options.images = images;
   options.dataset = model / kModelDataset;
@@ -345,7 +346,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   options.replaces_any = holds_renamed(options.dataset, survey.scan, request.force);
   data.stated_tile = settled.reason.empty() && settled.recipe.fit != Fit::whole;
   data.stated_angles = AskedRecipe(request.recipe, request.keys).states("angles");
-  if (!data.per_pixel) tell_tile(settled);
+  if (!data.is_for_maps()) tell_tile(settled);
   tell_slides(slides, options);
   request.before_working(workload_of_headers(survey, request, data.learned_splits, settled.recipe),
                          settled.recipe);
@@ -362,7 +363,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
     hints.push_back(count_of(result.skipped.size(), "image") + " left out, for example " +
                     result.skipped.front().name + ": " + result.skipped.front().reason);
   }
-  if (data.per_pixel) {
+  if (data.is_for_maps()) {
     std::erase(result.notes, note_on_named_classes(catalog));  // thin phases dominate no fragment
   } else if (!request.allows_one_class) {
     require_two_classes(catalog.classes(), options.recipe.labels, hints);

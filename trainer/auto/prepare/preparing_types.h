@@ -45,16 +45,17 @@ struct DataRequest {
   bool independent = false;            // do not look for overlaps and hidden specimens
   std::vector<std::string> classes{};  // if they are known, they tell the survey their level
   bool surveys_layout = true, surveys_pixels = true;  // the second needs the first
-  std::string command{};              // as the user typed it, for a refusal to complete
-  bool blends_dyes = false;           // an encoder takes at most three channels
-  bool keeps_dyes_of_pixels = false;  // but a network of pixels takes all
+  std::string command{};     // as the user typed it, for a refusal to complete
+  bool blends_dyes = false;  // an encoder takes at most three channels
+  // But the network of that task takes all.
+  std::function<bool(Target)> keeps_dyes = [](Target) { return false; };
   // Called once, before the images are cut and grouped. Its groups are not known yet.
   std::function<void(const Workload&, const Recipe&)> before_working = [](auto&&...) {};
   // Masks that the survey finds, or that the keys name, make a classifier of pixels, unless the
-  // search is `always`; then `per_pixel` decides.
+  // search is `always`; then `target` decides.
   MaskSearch masks = MaskSearch::never;
-  bool per_pixel = false;
-  std::function<void()> before_pixels = [] {};  // called for such a classifier, before the cut
+  Target target = Target::item;
+  std::function<void(Target)> check_target = [](Target) {};  // once it is known, before the cut
   // The table of labels may be their history too, and need not list all images.
   bool has_history = false;
   std::string usual_split = "train";  // of images that state none
@@ -95,8 +96,11 @@ struct PreparedData {
   bool unknown_specimens = false;  // see SourceGroups::are_unknown
   bool is_updated =
       false;  // the model's folder had the dataset, and its sources have kept their splits
-  bool per_pixel = false;
-  bool has_kept_dyes = false;  // for a network of pixels; an encoder needs them blended
+  Target target = Target::item;
+  bool has_kept_dyes = false;  // for a network; an encoder needs them blended
+
+  // Then the labels are masks, and tiles have no classes that matter.
+  bool is_for_maps() const { return task_of(target).has_maps; }
 };
 
 }  // namespace frag::trainer

@@ -16,31 +16,25 @@
 
 namespace frag::trainer {
 
-class JobRun {
- public:
-  // `folder` gets its file and its progress. `key` stands for all that decides it, besides the data
-  // and the number of workers. `grid` may be null. Both must outlive it.
-  JobRun(const GridData& data, std::filesystem::path folder, const std::string& key, Grid* grid);
-
-  bool uses_grid() const { return grid_ != nullptr && !grid_->has_failed(); }
-  bool has_begun() const;
-  std::filesystem::path file() const;
-
-  // Writes the text that `plan` gives for the job's name and its workers. A job that has
-  // begun keeps its plan, however many there are now.
-  JobFile planned(
-      const std::function<std::string(const std::string& name, const Workforce&)>& plan) const;
-  // Returns the last version of its weights. `phase` names the progress.
-  std::string train(const JobFile& job, const std::string& phase) const;
-
- private:
-  const GridData& data_;
-  const std::filesystem::path folder_;
-  const std::string name_;
-  Grid* const grid_;
+struct NetworkJob {
+  const GridData& data;
+  std::string key;    // stands for all that decides it, besides the data and the number of workers
+  std::string phase;  // names its progress
+  // The text of its file. A job that has begun keeps that, however many workers there are now.
+  std::function<std::string(const std::string& name, const Workforce&)> plan;
+  std::function<void(const JobFile&)> begin;
+  std::function<void(const std::string& weights)> take;  // their last version
 };
+
+// `folder` gets its file and its progress. `grid` may be null.
+void run_job(const NetworkJob& job, const std::filesystem::path& folder, Grid* grid);
+bool has_job_begun(const GridData& data, const std::string& key,
+                   const std::filesystem::path& folder);
 
 // In all its rounds.
 std::uint64_t fragments_of(const rounds::JobSpec& job);
+
+// Tells their number as a choice, and returns it.
+std::int64_t tell_workers(Grid& grid);
 
 }  // namespace frag::trainer

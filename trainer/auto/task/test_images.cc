@@ -44,21 +44,21 @@ bool are_images(const std::vector<std::string>& places) {
 
 TestImages::TestImages(const std::vector<std::string>& places, const ModelCard& card,
                        std::vector<KeyText> keys, const EvaluationRequest& asked) {
-  const bool per_pixel = card.target == Target::pixel, cuts = are_images(places);
+  const bool has_maps = task_of(card.target).has_maps, cuts = are_images(places);
   const DataRequest request{
       .places = places,
       .recipe = cuts ? folder_.path() / "as-in-training.toml" : std::filesystem::path(),
       .keys = std::move(keys),
       .allows_one_class = true,
       .updates = false,
-      .classes = per_pixel ? std::vector<std::string>() : card.classes,
+      .classes = has_maps ? std::vector<std::string>() : card.classes,
       .surveys_pixels = false,
-      .masks = per_pixel ? MaskSearch::always : MaskSearch::never,
-      .per_pixel = per_pixel,
+      .masks = has_maps ? MaskSearch::always : MaskSearch::never,
+      .target = card.target,
       .usual_split = EvaluationRequest().split,
       .decoder = card.decoder};
-  Json recipe = keys_as_in_training(card, !per_pixel && card.views.empty());
-  if (per_pixel) recipe.erase("angles");
+  Json recipe = keys_as_in_training(card, !has_maps && card.views.empty());
+  if (has_maps) recipe.erase("angles");
   if (cuts) write_file_atomic(request.recipe, keys_to_toml(recipe));
   data_ = prepare_data(request, folder_.path());
   if (data_.folder->catalog().splits().size() > 1)

@@ -94,7 +94,7 @@ void check_settings(const rounds::JobSpec& job) {
 
 void check_job(const rounds::JobSpec& job, const Catalog& catalog, Target target) {
   check_settings(job);
-  check_rotation(job.local, catalog, target);
+  if (!task_of(target).has_maps) check_rotation(job.local, catalog);
   check_samples(job, catalog);
 }
 

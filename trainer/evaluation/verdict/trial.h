@@ -105,7 +105,7 @@ struct Trial {
   std::optional<LearnedOn> learned_on;
   std::vector<std::string> classes_of_objects;  // their labels tell single objects apart
 
-  std::size_t size() const { return target == Target::pixel ? maps.size() : truth.size(); }
+  std::size_t size() const { return maps.empty() ? truth.size() : maps.size(); }
   // Its name, or else its number; empty if groups are unknown.
   std::string group_name(std::size_t item) const;
 };

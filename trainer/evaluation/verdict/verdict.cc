@@ -152,10 +152,10 @@ Verdict verdict_of_figures(const Json& figures, const std::vector<std::string>& 
                            const std::string& what) {
   const std::string key = what + ": key \"verdict\"";
   const auto unit = json_get<std::string>(figures, "unit", key);
-  const Target target = unit == "pixel" ? Target::pixel : Target::item;
+  const Target target = target_of_unit(unit);
   Verdict verdict = measures_of(target).read(figures, classes, key);
   verdict.target = target;
-  if (target == Target::item) verdict.unit = unit;
+  if (task_of(target).unit.empty()) verdict.unit = unit;
   verdict.groups = json_get<std::size_t>(figures, "groups", key);
   verdict.cross_validated = json_get<bool>(figures, "cross_validated", key);
   return verdict;

@@ -85,16 +85,9 @@ rounds::Measurement measure_version(const rounds::EvaluationLease& lease,
                                .accuracy = 0,
                                .loss = kLargestCrossEntropy};
   try {
-    if (network.card().target == Target::pixel) {
-      const PixelScore score = network.score_pixels(set);
-      measured.accuracy = score.accuracy;
-      measured.loss = score.cross_entropy;
-      return measured;
-    }
-    const std::vector<float> numbers = network.probabilities(set);
-    const Probabilities probabilities(numbers, network.card().classes.size());
-    measured.accuracy = accuracy_of(set.labels(), most_probable(probabilities));
-    measured.loss = cross_entropy(probabilities, set.labels());
+    const SetScore score = network.score(set);
+    measured.accuracy = score.accuracy;
+    measured.loss = score.cross_entropy;
   } catch (const NoNumbers&) {
     // Report the worst result: the job must learn that its training diverged, and the aggregator
     // must not offer the version again.

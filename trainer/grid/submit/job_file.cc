@@ -81,7 +81,7 @@ JobFile job_file_of(const TomlValue& toml, const std::string& name, const std::s
   if (json["model"].is_string()) {
     const ModelInfo& model = model_info(json["model"].get<std::string>());
     json["local"] = with_defaults_of_model(json["local"], model, pretrained.has_value());
-    if (model.target == Target::pixel) draw_by_masks(table);
+    if (task_of(model.target).has_maps) draw_by_masks(table);
   }
   JobFile file{table.settings(), std::move(module), std::move(pretrained)};
   const TrainSpec& local = file.job.local;

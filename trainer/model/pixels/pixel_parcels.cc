@@ -149,7 +149,7 @@ Parcel parcel_of_boxes(const PixelClassifier& classifier, MapInput input,
 
 Json PixelParcels::calls() {
   return classifier_.network && views_ == 1 && classifier_.packed_in == Precision::full
-             ? classifier_.network->calls_for_features({})
+             ? classifier_.network->calls_for_maps()
              : Json();
 }
 

@@ -37,7 +37,7 @@ bool is_result_key(const std::string& key) {
 bool fits_result(const MeasuredImage& image, const MeasuredResult& result) {
   if (!image.left_out.empty()) return true;
   if (!is_result_key(image.key) || image.label >= result.classes.size()) return false;
-  if (image.pixels.empty()) return result.unit != "pixel";
+  if (image.pixels.empty()) return !result.has_maps();
   return image.pixels.size() == result.classes.size() && std::ranges::min(image.pixels) >= 0 &&
          std::ranges::max(image.pixels) > 0 && std::min(image.width, image.height) > 0 &&
          std::max(image.width, image.height) <= kMaxEdge;
@@ -199,7 +199,7 @@ void finish_result(const MeasuredResult& result) {
   fs::remove(result.folder / kShownImages);
   ShownImages listed(PlaceKind::result, result.folder);
   for (const MeasuredImage& image : result.images) {
-    if (result.unit == "pixel" && image.left_out.empty()) list_files(listed, image);
+    if (result.has_maps() && image.left_out.empty()) list_files(listed, image);
   }
 }
 

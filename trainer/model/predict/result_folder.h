@@ -13,6 +13,7 @@
 #include "libfrag/base/json.h"
 #include "libfrag/fetch/shown_images.h"
 #include "libfrag/image/draw.h"
+#include "trainer/data/settings/target.h"
 #include "trainer/model/predict/picture.h"
 
 namespace frag::trainer {
@@ -47,7 +48,8 @@ struct MeasuredResult {
   std::size_t withdrawn = 0;            // images that it lacks for that reason
   std::vector<SkippedImage> ignored{};  // files that were not taken for images; only written
 
-  // Only if the unit is the pixel. The picture is RGB, and may be smaller than the map.
+  bool has_maps() const { return task_of(target_of_unit(unit)).has_maps; }
+  // Only then. The picture is RGB, and may be smaller than the map.
   LabelImage map_of(const MeasuredImage& image) const;
   Image picture_of(const MeasuredImage& image) const;
 };

@@ -42,6 +42,7 @@ struct Defaults {
   double momentum = 0.9;
   double weight_decay = 0.0;
   Json settings = Json::object();  // further keys of train_keys(); the rates are for its optimizer
+  bool expects_encoder = false;    // the rate is that for one that has learned
 };
 
 struct Kind {

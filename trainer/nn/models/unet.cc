@@ -175,7 +175,8 @@ std::vector<Kind> unet_kinds() {
                                      {"head_rate", 4},
                                      {"augment", kUnetAugment},
                                      {"keep_statistics", false},
-                                     {"logit_adjustment", 0}}},
+                                     {"logit_adjustment", 0}},
+                        .expects_encoder = true},
            .build = build_unet,
            .target = trainer::Target::pixel}};
 }

@@ -7,6 +7,7 @@
 #include <ATen/TensorOperators.h>
 
 #include "libfrag/image/label_image.h"
+#include "trainer/nn/data_parallel/group.h"
 
 namespace frag::trainer {
 
@@ -28,40 +29,99 @@ at::Tensor dice_loss(const at::Tensor& logits, const at::Tensor& labels) {
   return 1 - ((2 * area(said * truth) + 1) / (area(said) + area(truth) + 1)).mean();
 }
 
+at::Tensor labels_in(const Batch& batch) {
+  return at::tensor(at::ArrayRef<std::int64_t>(batch.labels), at::kLong);
+}
+
+// The cross entropy of each fragment's class.
+class LossOfItems final : public Loss {
+ public:
+  LossOfItems(const ModelCard& card, const TrainSettings& settings) : Loss(settings) {
+    if (settings.shrink == 1) return;
+    throw Error(Errc::usage, "shrink is for the model unet, not for " + card.model +
+                                 "; choose the size with input");
+  }
+
+  at::Tensor targets_of(const Batch& batch) const override { return labels_in(batch); }
+  // There may be more classes than a mask can hold.
+  std::int64_t no_label() const override { return -100; }
+
+  Mixture mix(const at::Tensor& pixels, at::Tensor& /*targets*/,
+              std::uint64_t seed) const override {
+    return mixed(pixels, settings(), seed);
+  }
+
+  at::Tensor of(const at::Tensor& logits, const at::Tensor& targets) const override {
+    return entropy(shifts.defined() ? logits + shifts : logits, targets, sums);
+  }
+
+  double right(const at::Tensor& logits, const at::Tensor& targets) const override {
+    return logits.argmax(1).eq(targets).sum().item<double>();
+  }
+};
+
+// The cross entropy and the Dice loss of the labelled pixels; both are 0 without any.
+class LossOfPixels final : public Loss {
+ public:
+  LossOfPixels(const ModelCard& card, const TrainSettings& settings)
+      : Loss(settings), edge_(card.input) {
+    for (const auto& [key, is_set] :
+         {std::pair{"mixup", settings.mixup > 0},
+          {"pad", settings.pad},
+          {"logit_adjustment", settings.logit_adjustment > 0},
+          {"balanced class_weights", settings.class_weighting == ClassWeighting::balanced}}) {
+      if (is_set)
+        throw Error(Errc::usage, std::string("a network of pixels does not take ") + key +
+                                     ", which is for the class of a fragment; leave it out");
+    }
+    if (Group::current() != nullptr)
+      throw Error(Errc::usage,
+                  "a network of pixels trains in one process; leave out --distributed, or submit a "
+                  "job to several workers");
+  }
+
+  at::Tensor targets_of(const Batch& batch) const override {
+    return labels_in(batch).view({-1, edge_, edge_});
+  }
+
+  std::int64_t no_label() const override { return kUnlabelled; }
+
+  Mixture mix(const at::Tensor& pixels, at::Tensor& masks, std::uint64_t seed) const override {
+    return {pasted(pixels, masks, settings(), seed)};
+  }
+
+  at::Tensor of(const at::Tensor& logits, const at::Tensor& masks) const override {
+    // Strokes may miss all fragments of a batch, and the mean over no pixel is not a number.
+    const bool is_empty = masks.eq(kUnlabelled).all().item<bool>();
+    const at::Tensor of_labels = entropy(logits, masks, is_empty);
+    return of_labels + dice_loss(logits, masks);
+  }
+
+  double right(const at::Tensor& logits, const at::Tensor& masks) const override {
+    // The largest value is found several times faster than its place.
+    const at::Tensor labelled = masks.ne(kUnlabelled);
+    const at::Tensor own = logits.gather(1, (masks * labelled).unsqueeze(1)).squeeze(1);
+    const at::Tensor hits = own.eq(logits.amax(1)).logical_and_(labelled);
+    const auto count = labelled.count_nonzero().item<double>();
+    return hits.count_nonzero().item<double>() / std::max(1.0, count) *
+           static_cast<double>(masks.size(0));
+  }
+
+ private:
+  const std::int64_t edge_;
+};
+
 }  // namespace
 
-at::Tensor Loss::labels_of(const Batch& batch, std::int64_t edge) const {
-  const at::Tensor labels = at::tensor(at::ArrayRef<std::int64_t>(batch.labels), at::kLong);
-  return target == Target::pixel ? labels.view({-1, edge, edge}) : labels;
+at::Tensor Loss::entropy(const at::Tensor& logits, const at::Tensor& targets, bool as_sum) const {
+  return at::cross_entropy_loss(
+      logits, targets, class_weights.defined() ? c10::make_optional(class_weights) : c10::nullopt,
+      as_sum ? at::Reduction::Sum : at::Reduction::Mean, no_label(), settings_.label_smoothing);
 }
 
-// A classifier of items may have more classes than a mask can hold.
-std::int64_t Loss::no_label() const {
-  constexpr std::int64_t kNoClass = -100;
-  return target == Target::pixel ? kUnlabelled : kNoClass;
-}
-
-at::Tensor Loss::of(const at::Tensor& logits, const at::Tensor& labels) const {
-  const bool of_pixels = target == Target::pixel;
-  // Strokes may miss all fragments of a batch, and the mean over no pixel is not a number.
-  const bool is_empty = of_pixels && labels.eq(no_label()).all().item<bool>();
-  const at::Tensor shifted =
-      shifts.defined() ? logits + (of_pixels ? shifts.view({-1, 1, 1}) : shifts) : logits;
-  const at::Tensor entropy = at::cross_entropy_loss(
-      shifted, labels, class_weights.defined() ? c10::make_optional(class_weights) : c10::nullopt,
-      sums || is_empty ? at::Reduction::Sum : at::Reduction::Mean, no_label(), smoothing);
-  return of_pixels ? entropy + dice_loss(logits, labels) : entropy;
-}
-
-double Loss::right(const at::Tensor& logits, const at::Tensor& labels) const {
-  if (target == Target::item) return logits.argmax(1).eq(labels).sum().item<double>();
-  // The largest value is found several times faster than its place.
-  const at::Tensor labelled = labels.ne(no_label());
-  const at::Tensor own = logits.gather(1, (labels * labelled).unsqueeze(1)).squeeze(1);
-  const at::Tensor hits = own.eq(logits.amax(1)).logical_and_(labelled);
-  const auto count = labelled.count_nonzero().item<double>();
-  return hits.count_nonzero().item<double>() / std::max(1.0, count) *
-         static_cast<double>(labels.size(0));
+std::unique_ptr<Loss> loss_for(const ModelCard& card, const TrainSettings& settings) {
+  if (card.target == Target::pixel) return std::make_unique<LossOfPixels>(card, settings);
+  return std::make_unique<LossOfItems>(card, settings);
 }
 
 }  // namespace frag::trainer

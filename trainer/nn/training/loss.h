@@ -1,34 +1,49 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The loss that learns a Target: the one part of a training step that depends on the task. Only for
-// files that compute.
+// The parts of a training step that depend on the task: how labels become the network's targets,
+// and the loss. Only for files that compute.
 #pragma once
 
 #include <ATen/core/Tensor.h>
 
 #include <cstdint>
+#include <memory>
 
 #include "trainer/data/batch.h"
+#include "trainer/nn/training/mixing.h"
 
 namespace frag::trainer {
 
-struct Loss {
-  Target target = Target::item;
-  double smoothing = 0;
+class Loss {
+ public:
+  explicit Loss(TrainSettings settings) : settings_(std::move(settings)) {}
+  virtual ~Loss() = default;
+  Loss(const Loss&) = delete;
+  Loss& operator=(const Loss&) = delete;
+
+  virtual at::Tensor targets_of(const Batch& batch) const = 0;
+  // A target that adds nothing to the loss.
+  virtual std::int64_t no_label() const = 0;
+  // As the settings ask. It may change the targets too.
+  virtual Mixture mix(const at::Tensor& pixels, at::Tensor& targets, std::uint64_t seed) const = 0;
+  // The classes are the second dimension of `logits`.
+  virtual at::Tensor of(const at::Tensor& logits, const at::Tensor& targets) const = 0;
+  // The number of fragments that are right, each of which may be so in part.
+  virtual double right(const at::Tensor& logits, const at::Tensor& targets) const = 0;
+
   at::Tensor class_weights{};  // undefined: all equal
   at::Tensor shifts{};         // of the logits, by class; undefined: none
   bool sums = false;           // instead of taking the mean, because other ranks have more
 
-  // [fragments] for items, and [fragments, edge, edge] for pixels.
-  at::Tensor labels_of(const Batch& batch, std::int64_t edge) const;
-  // A label that adds nothing to the loss.
-  std::int64_t no_label() const;
-  // The classes are the second dimension of `logits`. It is the cross entropy, and for pixels also
-  // the Dice loss; both are 0 without any label.
-  at::Tensor of(const at::Tensor& logits, const at::Tensor& labels) const;
-  // The number of fragments that are right; for pixels, their number times the share of right
-  // labels.
-  double right(const at::Tensor& logits, const at::Tensor& labels) const;
+ protected:
+  const TrainSettings& settings() const { return settings_; }
+  at::Tensor entropy(const at::Tensor& logits, const at::Tensor& targets, bool as_sum) const;
+
+ private:
+  const TrainSettings settings_;
 };
+
+// Every training passes here. Errc::usage for a setting that the card's task would ignore.
+std::unique_ptr<Loss> loss_for(const ModelCard& card, const TrainSettings& settings);
 
 }  // namespace frag::trainer

@@ -44,29 +44,6 @@ constexpr std::size_t kNamedFragments = 5;  // fragments of a batch named in a m
                       "); try a lower learning rate");
 }
 
-// Every training passes here, so no setting is ignored because of the task.
-void check_target(const TrainSettings& settings, const ModelCard& card) {
-  if (card.target == Target::item) {
-    if (settings.shrink == 1) return;
-    throw Error(Errc::usage, "shrink is for the model unet, not for " + card.model +
-                                 "; choose the size with input");
-  }
-  for (const auto& [key, is_set] :
-       {std::pair{"mixup", settings.mixup > 0},
-
-        {"pad", settings.pad},
-        {"logit_adjustment", settings.logit_adjustment > 0},
-        {"balanced class_weights", settings.class_weighting == ClassWeighting::balanced}}) {
-    if (is_set)
-      throw Error(Errc::usage, std::string("a network of pixels does not take ") + key +
-                                   ", which is for the class of a fragment; leave it out");
-  }
-  if (Group::current() != nullptr)
-    throw Error(Errc::usage,
-                "a network of pixels trains in one process; leave out --distributed, or submit a "
-                "job to several workers");
-}
-
 }  // namespace
 
 struct Training::Impl {
@@ -77,7 +54,7 @@ struct Training::Impl {
   Optimiser optimiser;
   TrainPosition position;
   std::vector<double> weights_of_classes;  // empty: all equal
-  Loss task_loss{.target = network.card.target, .smoothing = settings.label_smoothing};
+  const std::unique_ptr<Loss> task_loss = loss_for(network.card, settings);
   std::vector<at::Tensor> centres;     // per parameter, for the proximal term; otherwise empty
   std::optional<JointTraining> joint;  // with the other ranks of this process's group
   bool has_packed = false;
@@ -88,7 +65,6 @@ struct Training::Impl {
         tuning(*network.model, network.card, settings),
         optimiser(*network.model, settings, tuning.rates()) {
     check_class_weights(settings, network.card.classes);
-    check_target(settings, network.card);
     if (Group* group = Group::current()) join(*group);
     if (settings.proximal <= 0) return;
     for (const at::Tensor& parameter : network.model->parameters()) {
@@ -113,7 +89,7 @@ struct Training::Impl {
                   "mixup and cutmix need all fragments of a batch, but each rank has only its "
                   "share; leave them out");
     joint.emplace(group);
-    task_loss.sums = true;
+    task_loss->sums = true;
   }
 
   // The gradient of the proximal term: mu (W - W0).
@@ -133,7 +109,7 @@ struct Training::Impl {
 
   at::Tensor loss_of(const at::Tensor& logits, const at::Tensor& targets) const {
     const auto term_of = [&](const at::Tensor& some) {
-      const at::Tensor loss = task_loss.of(some, targets);
+      const at::Tensor loss = task_loss->of(some, targets);
       return joint ? joint->term_of(loss) : loss;
     };
     const at::Tensor loss = term_of(logits);
@@ -150,10 +126,8 @@ struct Training::Impl {
   Step step_on(const Batch& batch, std::uint64_t seed, double learning_rate,
                std::int64_t fragments) {
     const at::Tensor pixels = network.tensor_of(batch);
-    at::Tensor targets = task_loss.labels_of(batch, network.card.input).to(network.device);
-    const Mixture input = network.card.target == Target::item
-                              ? mixed(pixels, settings, seed)
-                              : Mixture{pasted(pixels, targets, settings, seed)};
+    at::Tensor targets = task_loss->targets_of(batch).to(network.device);
+    const Mixture input = task_loss->mix(pixels, targets, seed);
     return step(input, targets, learning_rate, fragments);
   }
 
@@ -167,7 +141,7 @@ struct Training::Impl {
     at::Tensor loss = loss_of(logits, targets);
     if (input.share < 1)
       loss = input.share * loss + (1 - input.share) * loss_of(logits, targets.flip(0));
-    Step done{.loss = loss.item<double>(), .correct = task_loss.right(logits.detach(), targets)};
+    Step done{.loss = loss.item<double>(), .correct = task_loss->right(logits.detach(), targets)};
     if (joint) joint->add_up(done.loss, done.correct);
     if (!std::isfinite(done.loss)) return done;
     if (joint) {
@@ -189,7 +163,7 @@ struct Training::Impl {
   Step step_without_fragments(double learning_rate, std::int64_t fragments) {
     const ModelCard& card = network.card;
     const at::Tensor pixels = at::zeros({1, card.channels, card.input, card.input}, network.device);
-    return step({.pixels = pixels}, at::tensor(task_loss.no_label()).to(network.device),
+    return step({.pixels = pixels}, at::tensor(task_loss->no_label()).to(network.device),
                 learning_rate, fragments);
   }
 
@@ -199,8 +173,8 @@ struct Training::Impl {
                                 : at::tensor(of_classes, at::kFloat).to(network.device);
     };
     weights_of_classes = class_weights_of(settings, outline.class_counts);
-    task_loss.class_weights = tensor(weights_of_classes);
-    task_loss.shifts = tensor(logit_shifts(settings.logit_adjustment, outline.class_counts));
+    task_loss->class_weights = tensor(weights_of_classes);
+    task_loss->shifts = tensor(logit_shifts(settings.logit_adjustment, outline.class_counts));
   }
 
   // The number of fragments in the batch, of all ranks.

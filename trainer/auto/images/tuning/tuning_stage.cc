@@ -127,8 +127,9 @@ Choice explain_joining(const Joining& joining, std::size_t images, bool is_natur
 
 }  // namespace
 
-NetworkStage::NetworkStage(NetworkTask task, const Encoder& encoder)
+TuningStage::TuningStage(TuningTask task, const Encoder& encoder, std::string key)
     : task_(std::move(task)),
+      key_(std::move(key)),
       budget_{.fragments = task_.fragments,
               .encoder = layers_of(encoder, task_.dataset.catalog()),
               .weights = weights_of(encoder),
@@ -139,13 +140,13 @@ NetworkStage::NetworkStage(NetworkTask task, const Encoder& encoder)
               .may_mix = task_.may_mix,
               .seed = task_.seed} {}
 
-ItemRows NetworkStage::training_rows() const {
+ItemRows TuningStage::training_rows() const {
   return rows_where(all_rows(task_.items.all.size()), [&](std::uint32_t row) {
     return !std::ranges::binary_search(task_.held.rows, row);
   });
 }
 
-TuningOffer NetworkStage::offer(bool has_time, double minutes) const {
+TuningOffer TuningStage::offer(bool has_time, double minutes) const {
   const double worth = seconds_worth_views(budget_);
   return {.has_time = has_time,
           .minutes = minutes,
@@ -153,7 +154,7 @@ TuningOffer NetworkStage::offer(bool has_time, double minutes) const {
           .worth_views = budget_.fragments.replace_views() ? std::optional(worth) : std::nullopt};
 }
 
-void NetworkStage::choose_colours(const Learned& learned) {
+void TuningStage::choose_colours(const Learned& learned) {
   if (budget_.encoder.channels != 3 || budget_.encoder.bits != 8) return;
   const bool tell = colours_tell_classes(task_.items, learned.moments, training_rows());
   budget_.fragments.varies_stain = !tell;
@@ -162,7 +163,7 @@ void NetworkStage::choose_colours(const Learned& learned) {
                     : "they hardly tell the classes apart, and differ between laboratories"});
 }
 
-const GridData& NetworkStage::data() {
+const GridData& TuningStage::data() {
   if (data_) return *data_;
   std::vector<CopiedSource> sources;
   sources.reserve(task_.items.all.size());
@@ -173,12 +174,8 @@ const GridData& NetworkStage::data() {
                        task_.folder / kFolderOfCopy);
 }
 
-bool NetworkStage::has_begun(const std::string& key) {
-  return JobRun(data(), task_.folder, key, task_.grid).has_begun();
-}
-
 // Only the rounds are shared among the workers, each of which counts as one core.
-void NetworkStage::tell_times(const rounds::JobSpec& job, std::int64_t input) const {
+void TuningStage::tell_times(const rounds::JobSpec& job, std::int64_t input) const {
   const double here = training_seconds(budget_, input, fragments_of(job));
   const double unshared = training_seconds(budget_, input, 0);
   const auto about = [](double seconds) { return "about " + rough_seconds(seconds); };
@@ -194,21 +191,33 @@ void NetworkStage::tell_times(const rounds::JobSpec& job, std::int64_t input) co
   tell_status(text);
 }
 
-Network NetworkStage::train(double seconds, const std::string& key) {
-  const JobRun run(data(), task_.folder, key, task_.grid);
-  const JobFile job = run.planned([&](const std::string& name, const Workforce& workforce) {
-    budget_.workforce = workforce;
-    if (uses_grid() && task_.grid->has_pip_workers()) budget_.may_mix = false;
-    return plan_training(budget_, seconds, name);
-  });
-  tell_choice(
-      {"training", describe_job(job, budget_.fragments), "as " + run.file().string() + " says"});
-  tell_times(job.job, job.input.value_or(budget_.encoder.input));
-  return bare_network(run.train(job, "training"));
+void TuningStage::follow(Learned& learned, double seconds) {
+  learned_ = &learned;
+  seconds_ = seconds;
+}
+
+std::optional<NetworkJob> TuningStage::hold_out() {
+  choose_colours(*learned_);
+  return NetworkJob{.data = data(),
+                    .key = key_,
+                    .phase = "training",
+                    .plan =
+                        [this](const std::string& name, const Workforce& workforce) {
+                          budget_.workforce = workforce;
+                          if (uses_grid() && task_.grid->has_pip_workers()) budget_.may_mix = false;
+                          return plan_training(budget_, seconds_, name);
+                        },
+                    .begin =
+                        [this](const JobFile& job) {
+                          tell_choice({"training", describe_job(job, budget_.fragments),
+                                       "as " + (task_.folder / kTrainingJob).string() + " says"});
+                          tell_times(job.job, job.input.value_or(budget_.encoder.input));
+                        },
+                    .take = [this](const std::string& weights) { tuned_ = bare_network(weights); }};
 }
 
 // Of the images that are held back.
-std::vector<float> NetworkStage::logits_of(Network& network, const ViewScale& scale) const {
+std::vector<float> TuningStage::logits_of(Network& network, const ViewScale& scale) const {
   const Catalog& catalog = task_.dataset.catalog();
   const ItemRows& rows = task_.held.rows;
   const std::size_t classes = catalog.classes().size();
@@ -231,9 +240,9 @@ std::vector<float> NetworkStage::logits_of(Network& network, const ViewScale& sc
   return logits;
 }
 
-ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& key) {
-  choose_colours(learned);
-  Network network = train(seconds, key);
+void TuningStage::compare() {
+  Learned& learned = *learned_;
+  Network& network = tuned_.value();
   network.set_precision(learned.classifier.card().precision);
   network.pack();
   ViewScale scale = budget_.fragments.scale(network.card().input);
@@ -253,7 +262,8 @@ ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& 
   for (const std::uint32_t row : rows) groups.push_back(task_.items.all[row].group);
   const Joining joining = fit_joining(answers, labels, rows, groups);
   tell_choice(explain_joining(joining, rows.size(), labels.natural));
-  if (!joining.is_better) return training_rows();
+  learned.tested = joining.is_better ? rows : training_rows();
+  if (!joining.is_better) return;
 
   tell_choice(
       {"test", count_of(rows.size(), "image") + ", instead of all folds",
@@ -273,7 +283,6 @@ ItemRows NetworkStage::run(Learned& learned, double seconds, const std::string& 
   learned.seconds_per_image =
       learned.seconds_per_image.value_or(0) + seconds_of(scale, costs_of(network));
   add_scale(learned.classifier, std::move(network), scale, joining, answers.rarities);
-  return rows;
 }
 
 }  // namespace frag::trainer

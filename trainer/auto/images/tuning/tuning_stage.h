@@ -11,11 +11,11 @@
 #include "trainer/auto/images/tuning/held_back.h"
 #include "trainer/auto/images/tuning/training_plan.h"
 #include "trainer/auto/images/with_encoder.h"
-#include "trainer/grid/grid.h"
+#include "trainer/auto/task/task.h"
 
 namespace frag::trainer {
 
-struct NetworkTask {
+struct TuningTask {
   const DatasetFolder& dataset;
   Items items;  // images, in the folds of the first stage
   HeldBack held;
@@ -28,9 +28,10 @@ struct NetworkTask {
   bool may_mix = true;   // as in TrainingBudget
 };
 
-class NetworkStage {
+class TuningStage final : public NetworkStage {
  public:
-  NetworkStage(NetworkTask task, const Encoder& encoder);
+  // `key` stands for all that decides the first stage. A training with the same one is resumed.
+  TuningStage(TuningTask task, const Encoder& encoder, std::string key);
 
   // In seconds of two cores.
   double least_seconds() const { return least_training_seconds(budget_); }
@@ -42,23 +43,28 @@ class NetworkStage {
   const Items& items() const { return task_.items; }
   // Those that are not held back.
   ItemRows training_rows() const;
-  bool has_begun(const std::string& key);
+  const std::string& key() const { return key_; }
+  bool has_begun() { return has_job_begun(data(), key_, task_.folder); }
 
-  // Trains for about that time, or resumes the training whose `key` was the same. If the network
-  // stays, it changes the classifier, and the probabilities of the rows that it returns. Returns
-  // the rows that a verdict may rest on.
-  ItemRows run(Learned& learned, double seconds, const std::string& key);
+  // It will train for about that time. If the network stays, it changes the classifier, and the
+  // probabilities of the held-out rows. `learned` must outlive it.
+  void follow(Learned& learned, double seconds);
+  std::optional<NetworkJob> hold_out() override;
+  void compare() override;
 
  private:
   bool uses_grid() const { return task_.grid != nullptr && !task_.grid->has_failed(); }
   void choose_colours(const Learned& learned);
   void tell_times(const rounds::JobSpec& job, std::int64_t input) const;
-  Network train(double seconds, const std::string& key);
   std::vector<float> logits_of(Network& network, const ViewScale& scale) const;
 
-  const NetworkTask task_;
+  const TuningTask task_;
+  const std::string key_;
   TrainingBudget budget_;
   std::optional<GridData> data_;
+  Learned* learned_ = nullptr;
+  double seconds_ = 0;
+  std::optional<Network> tuned_;
 };
 
 }  // namespace frag::trainer

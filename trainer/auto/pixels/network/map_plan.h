@@ -39,7 +39,7 @@ double steps_for(const LabelledArea& area, const MapScale& scale, double seconds
 double workers_in_quorum(std::int64_t workers);
 
 struct MapJob {
-  MapScale scale;
+  MapScale scale{};
   std::string from;  // empty: random weights
   double steps = 0;  // as one machine would take them, on the fragments of the results that count
   double share_of_rate = 1;

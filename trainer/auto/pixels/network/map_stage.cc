@@ -338,63 +338,64 @@ double MapStage::plan(double seconds_before) {
   return to_train + to_test + to_describe;
 }
 
-bool MapStage::is_worth(const PixelsLearned& learned) const {
+bool MapStage::follows(PixelsLearned& learned, LearnAgain learn_again) {
+  learned_ = &learned;
+  learn_again_ = std::move(learn_again);
   const Verdict& verdict = learned.test.verdict;
   const std::optional<Rating> iou = score_of(verdict);
   const bool is_asked_for =
       task_.has_time || tested_ || (task_.named != nullptr && task_.named->maps_pixels());
   if (is_asked_for || !iou || iou->value < kIouOfEasyMaps || verdict.warns_of("sampled"))
     return true;
-  expect_phase("training", 0);
   return decline_network(
       "the classifier leaves little to gain; with --minutes, one is trained all the same");
 }
 
-// Returns the network's file, and adds the fragments that it has learned from.
-std::string MapStage::train(const std::vector<std::uint32_t>& sources, MapJob job,
-                            const std::string& phase, std::uint64_t& fragments) const {
+NetworkJob MapStage::job_on(const std::vector<std::uint32_t>& sources, MapJob job,
+                            const char* phase, std::function<void(const std::string&)> take) {
   std::vector<CopiedSource> copied;
   copied.reserve(sources.size());
   for (const std::uint32_t source : sources)
     copied.push_back({source, "train", std::to_string(task_.images.data().groups[source])});
-  const GridData data(*task_.images.data().folder, copied, std::nullopt,
-                      task_.folder / kFolderOfCopy,
-                      {task_.images.classes(), task_.grid == nullptr});
-  // A grid knows a job by its name, and may still have one that began with another tested network.
-  const std::string first = tested_ ? xxh3_128_hex(read_file(tested_->weights)) : job.from;
-  const JobRun run(data, task_.folder, key_ + first, task_.grid);
-  const JobFile file = run.planned([&](const std::string& name, const Workforce& workforce) {
-    job.workforce = workforce;
-    job.pastes = area_.lacks_borders;
-    return plan_map_job(job, name);
-  });
-  fragments += fragments_of(file.job) / static_cast<std::uint64_t>(file.job.nodes) *
-               static_cast<std::uint64_t>(file.job.needed());
-  return network_in(run.train(file, phase)).weights();
+  job.scale = scale_;
+  job.pastes = area_.lacks_borders;
+  fragments_ = tested_ ? tested_->fragments : 0;
+  return {.data = data_.emplace(*task_.images.data().folder, copied, std::nullopt,
+                                task_.folder / kFolderOfCopy,
+                                CopyOptions{task_.images.classes(), task_.grid == nullptr}),
+          // A grid knows a job by its name, and may still have one that began with another network.
+          .key = key_ + (tested_ ? xxh3_128_hex(read_file(tested_->weights)) : job.from),
+          .phase = phase,
+          .plan =
+              [job](const std::string& name, const Workforce& workforce) mutable {
+                job.workforce = workforce;
+                return plan_map_job(job, name);
+              },
+          .begin =
+              [this](const JobFile& file) {
+                fragments_ += fragments_of(file.job) / static_cast<std::uint64_t>(file.job.nodes) *
+                              static_cast<std::uint64_t>(file.job.needed());
+              },
+          .take = [take = std::move(take)](
+                      const std::string& last) { take(network_in(last).weights()); }};
 }
 
-void MapStage::train_untested(PixelsLearned& learned) const {
-  std::uint64_t fragments = 0;
-  const MapJob job{.scale = scale_, .from = from_, .steps = steps_, .seed = task_.seed};
-  learned.classifier = delivered(train(sources_, job, "training", fragments));
-  tell_choice({"model", "the network",
-               "neither it nor the classifier before it could be tested; label a second slide for "
-               "a verdict"});
-}
-
-void MapStage::train_to_test() {
-  if (was_stopped()) return expect_phase("training", 0);
-  TestedNetwork made{{}, {}, tested_ ? tested_->fragments : 0, start_, key_, is_warm()};
-  for (const std::uint32_t source : training_)
-    made.learned.insert(task_.images.catalog().sources()[source].pixels);
-  const MapJob job{.scale = scale_,
-                   .from = from_,
+std::optional<NetworkJob> MapStage::hold_out() {
+  if (task_.grid != nullptr) tell_workers(*task_.grid);
+  plan(learned_->seconds);
+  if (was_stopped()) expect_phase("training", 0);
+  if (was_stopped() || held_.empty()) return std::nullopt;
+  const MapJob job{.from = from_,
                    .steps = kShareBeforeTest * steps_,
                    .share_of_rate = tested_ ? kRateAfterTest : 1,
                    .seed = task_.seed};
-  const std::string weights = train(training_, job, "training", made.fragments);
-  keep_tested_network(task_.folder, made, weights);
-  tested_ = std::move(made);
+  return job_on(training_, job, "training", [this](const std::string& weights) {
+    TestedNetwork made{{}, {}, fragments_, start_, key_, is_warm()};
+    for (const std::uint32_t source : training_)
+      made.learned.insert(task_.images.catalog().sources()[source].pixels);
+    keep_tested_network(task_.folder, made, weights);
+    tested_ = std::move(made);
+  });
 }
 
 Network MapStage::finished(const std::string& weights, const std::vector<Window>& learned) const {
@@ -441,7 +442,8 @@ Trial MapStage::without_held(const Trial& trial) const {
   return others.empty() ? trial : part_of(trial, others);
 }
 
-void MapStage::keep_classifier(PixelsLearned& learned, const LearnAgain& learn_again) const {
+void MapStage::keep_classifier() const {
+  PixelsLearned& learned = *learned_;
   for (const char* phase : {"refining", "describe"}) expect_phase(phase, 0);
   const double left = task_.seconds - learned.seconds -
                       std::min(kShareBeforeTest * task_.seconds,
@@ -450,7 +452,7 @@ void MapStage::keep_classifier(PixelsLearned& learned, const LearnAgain& learn_a
       left > std::max(learned.seconds, kSecondsBeforeNetwork)) {
     tell_choice({"training", "the classifier again, on more of the labels",
                  "the choices that follow replace its earlier ones"});
-    learned = learn_again(left);
+    learned = learn_again_(left);
   }
   const auto all = std::make_shared<const Trial>(std::move(learned.test.trial));
   learned.test.trial = without_held(*all);
@@ -461,9 +463,9 @@ void MapStage::keep_classifier(PixelsLearned& learned, const LearnAgain& learn_a
   learned.test.verdict = judge_after(learned.test.trial, learned.test.verdict, true);
 }
 
-void MapStage::run(PixelsLearned& learned, const LearnAgain& learn_again) {
-  if (held_.empty()) return train_untested(learned);
-  train_to_test();
+void MapStage::compare() {
+  if (held_.empty()) return;
+  const PixelsLearned& learned = *learned_;
   const TestedNetwork& tested = tested_.value();
   const std::string weights = read_file(tested.weights);
   // Strokes favour a map in which rare classes have grown, so neither model is corrected for that.
@@ -476,7 +478,7 @@ void MapStage::run(PixelsLearned& learned, const LearnAgain& learn_again) {
                          area_.is_sparse ? kIouToStayWithStrokes : kIouToStay);
   if (2 * pixels_in(common) < pixels_in(held)) contest.add_unpaired(test.trial, learned.test.trial);
   tell_contest(contest);
-  if (contest.classifier_stays()) return keep_classifier(learned, learn_again);
+  if (contest.classifier_stays()) return keep_classifier();
 
   if (area_.is_sparse) {
     tell_choice({"odds", "corrected for the area of each class",
@@ -488,26 +490,39 @@ void MapStage::run(PixelsLearned& learned, const LearnAgain& learn_again) {
   const std::vector<std::string> by_classifier = contest.make_fair(test.trial);
   tell_test(test.trial, by_classifier);
 
-  const auto earlier = std::make_shared<const Trial>(learned.test.trial);
-  LearnedOn more{training_.size(), tested.fragments, sources_.size(), tested.fragments,
-                 by_classifier.size()};
-  const MapJob job{.scale = scale_,
-                   .from = place_for_job(tested.weights),
-                   .steps = (1 - kShareBeforeTest) * steps_,
-                   .share_of_rate = kRateAfterTest,
-                   .seed = task_.seed + 1};
-  PixelClassifier made = delivered(train(sources_, job, "refining", more.fragments));
-  made.shares = learned.classifier.shares;
   Trial& trial = test.trial;
-  trial.group_names = earlier->group_names;
-  trial.guessed_shares = mean_shares(without_held(*earlier));
-  trial.more_groups = earlier;
-  trial.learned_on = more;
+  trial.more_groups = std::make_shared<const Trial>(learned.test.trial);
+  trial.guessed_shares = mean_shares(without_held(learned.test.trial));
+  trial.learned_on = {training_.size(), tested.fragments, sources_.size(), 0, by_classifier.size()};
   test.verdict = judge_after(trial, learned.test.verdict, false);
   if (some.size() < held.size())
     test.verdict.warnings.push_back(warning_of_sample(pixels_in(some) / pixels_in(held), false));
-  learned.classifier = std::move(made);
-  learned.test = std::move(test);
+  test_ = std::move(test);
+}
+
+std::optional<NetworkJob> MapStage::go_on() {
+  if (held_.empty()) {
+    const MapJob job{.from = from_, .steps = steps_, .seed = task_.seed};
+    return job_on(sources_, job, "training", [this](const std::string& weights) {
+      learned_->classifier = delivered(weights);
+      tell_choice(
+          {"model", "the network",
+           "neither it nor the classifier before it could be tested; label a second slide for "
+           "a verdict"});
+    });
+  }
+  if (!test_) return std::nullopt;
+  const MapJob job{.from = place_for_job(tested_.value().weights),
+                   .steps = (1 - kShareBeforeTest) * steps_,
+                   .share_of_rate = kRateAfterTest,
+                   .seed = task_.seed + 1};
+  return job_on(sources_, job, "refining", [this](const std::string& weights) {
+    PixelClassifier made = delivered(weights);
+    made.shares = learned_->classifier.shares;
+    learned_->classifier = std::move(made);
+    learned_->test = std::move(test_.value());
+    learned_->test.verdict.maps.value().learned_on.value().fragments = fragments_;
+  });
 }
 
 }  // namespace frag::trainer

@@ -16,8 +16,7 @@
 #include "trainer/auto/pixels/network/map_plan.h"
 #include "trainer/auto/pixels/network/tested_network.h"
 #include "trainer/auto/pixels/pixel_learning.h"
-#include "trainer/encoders/pretrained.h"
-#include "trainer/grid/grid.h"
+#include "trainer/auto/task/task.h"
 
 namespace frag::trainer {
 
@@ -38,7 +37,7 @@ struct MapTask {
 // Whether they are those of a ResNet-18, or of such a network.
 bool can_begin_unet(const Pretrained& weights);
 
-class MapStage {
+class MapStage final : public NetworkStage {
  public:
   // Null if no network can be trained and tested; it tells why. A single slide gets one without a
   // test. May download the first weights.
@@ -50,13 +49,14 @@ class MapStage {
   void expect() const;
   // Tells what it will do after a classifier that takes that long, and returns its own seconds.
   double plan(double seconds_before);
-  // Whether the task is hard enough; else it says so.
-  bool is_worth(const PixelsLearned& learned) const;
-  // After plan(). It changes the test, and the classifier if the network takes its place.
-  // If the classifier stays, but had no time for all labels, it learns again in the seconds that
-  // are left.
+  // False if the task is too easy; it then says so. Else it will change the test of `learned`,
+  // which must outlive it, and the classifier if the network takes its place. If the classifier
+  // stays, but had no time for all labels, it learns again in the seconds that are left.
   using LearnAgain = std::function<PixelsLearned(double seconds)>;
-  void run(PixelsLearned& learned, const LearnAgain& learn_again);
+  bool follows(PixelsLearned& learned, LearnAgain learn_again);
+  std::optional<NetworkJob> hold_out() override;
+  void compare() override;
+  std::optional<NetworkJob> go_on() override;
 
  private:
   explicit MapStage(const MapTask& task);
@@ -69,12 +69,10 @@ class MapStage {
   bool choose_start();
   void hold_back();
   void measure_regions();
-  std::string train(const std::vector<std::uint32_t>& sources, MapJob job, const std::string& phase,
-                    std::uint64_t& fragments) const;
+  NetworkJob job_on(const std::vector<std::uint32_t>& sources, MapJob job, const char* phase,
+                    std::function<void(const std::string& weights)> take);
   Trial without_held(const Trial& trial) const;
-  void train_untested(PixelsLearned& learned) const;
-  void train_to_test();
-  void keep_classifier(PixelsLearned& learned, const LearnAgain& learn_again) const;
+  void keep_classifier() const;
   Network finished(const std::string& weights, const std::vector<Window>& learned) const;
   PixelClassifier delivered(const std::string& weights) const;
 
@@ -88,6 +86,11 @@ class MapStage {
   SeenSources seen_;  // by those
   std::optional<TestedNetwork> tested_;
   double steps_ = 0;
+  std::optional<GridData> data_;  // of the current job
+  std::uint64_t fragments_ = 0;   // of all jobs so far, with those of the tested network
+  PixelsLearned* learned_ = nullptr;
+  LearnAgain learn_again_;
+  std::optional<PixelTest> test_;  // of the network, if that has won
 };
 
 }  // namespace frag::trainer

@@ -28,29 +28,20 @@ std::optional<NetworkContest::MeanIous> mean_ious(const PixelCounts& network,
 PixelTest test_network(Network& network, const LabelledImages& images,
                        const std::vector<Window>& windows) {
   const std::vector<std::string>& classes = network.card().classes;
-  const std::vector<std::uint32_t> sources = sources_of(windows);
-  PixelTest all(classes, images);
-  if (sources.empty()) return all;
-  std::map<std::uint32_t, ImageTest> tests;
-  for (const std::uint32_t source : sources) {
-    tests.try_emplace(source, std::string(images.catalog().sources().name(source)),
-                      images.data().groups[source], classes.size(),
-                      is_example(tests.size(), sources.size()));
-  }
-  WorstImage worst;
+  ImageTests tests(images, sources_of(windows), classes);
   const auto add = [&](const Picture& picture, const std::vector<MappedTile>& made) {
     const std::uint32_t source = picture.source.value();
     const PixelLabels labels = images.labels_of(source, extent_of(*picture.pixels), classes);
     for (const MappedTile& tile : made) {
       const Box box = labels.mask.box_of(tile.number);
-      tests.at(source).add(*picture.pixels, box, labels.part(box), tile.classes);
+      tests.of(source).front().add(*picture.pixels, box, labels.part(box), tile.classes);
     }
-    worst.consider({&tests.at(source), 1});
+    tests.complete(source);
   };
-  map_windows(network, images, windows, {}, "judge", add);
-  for (auto& [source, test] : tests) test.move_to(all, images.coverage_of(source));
-  show_worst_first(all);
-  return all;
+  if (!windows.empty()) map_windows(network, images, windows, {}, "judge", add);
+  return std::move(tests).joined([&](std::uint32_t source, auto own, PixelTest& all) {
+    own.front().move_to(all, images.coverage_of(source));
+  });
 }
 
 NetworkContest::NetworkContest(const Trial& of_network, const Trial& of_classifier, double lead)

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/pixels/pixel_task.h"
+
+#include <cmath>
+#include <utility>
+
+#include "libfrag/base/option_names.h"
+#include "libfrag/base/shell_word.h"
+#include "libfrag/base/text.h"
+#include "trainer/auto/encoder/usual_encoder.h"
+#include "trainer/auto/pixels/network/map_stage.h"
+#include "trainer/auto/prepare/model_folder.h"
+#include "trainer/nn/models/unet_shape.h"
+
+namespace frag::trainer {
+namespace {
+
+// Whether it is `folder`, or lies within it.
+bool is_part_of(const std::filesystem::path& folder, const std::filesystem::path& file) {
+  const std::filesystem::path way = std::filesystem::relative(file, folder);
+  return std::filesystem::exists(file) && !way.empty() && *way.begin() != "..";
+}
+
+void check_options_for_pixels(const AutoRequest& request, const std::optional<Pretrained>& named) {
+  if (request.encoder.model == models::kUnet)
+    throw Error(
+        Errc::usage,
+        "--model names the encoder; leave it out, since auto trains the model unet by itself");
+  if (named && named->maps_pixels() && is_part_of(request.model, request.encoder.from))
+    throw Error(Errc::usage,
+                "the new model would replace the weights of --from before its network reads them; "
+                "name another folder with -o, or give --warm-start instead of --from");
+  if (request.frozen && !request.invitation.empty())
+    throw Error(Errc::usage,
+                "a grid trains only the network of pixels, which --frozen leaves out; give one of "
+                "--frozen and --invitation");
+  if (!request.natural_frequencies && request.encoder.depths.empty()) return;
+  throw Error(Errc::usage,
+              "a classifier of pixels chooses its features, and how often it sees each class; "
+              "leave out --frequencies and --depths");
+}
+
+class TaskOfPixels final : public LearningTask {
+ public:
+  explicit TaskOfPixels(const Prepared& prepared) : prepared_(prepared) {}
+
+  std::string data_of_test() const override {
+    const std::string& table = catalog_.recipe().labels.table;
+    return shell_word(request_.data.places.front()) +
+           (table.empty() ? "" : " --table " + shell_word(table));
+  }
+
+  bool plan() override {
+    consider_network();
+    if (!stage_ && prepared_.data.has_kept_dyes) return false;
+    if (stage_) stage_->expect();
+    encoder_ = encoder_for_pixels();
+    return true;
+  }
+
+  void tell_outlook() override {
+    double seconds = plan_pixels(task_within(seconds_of_first()));
+    if (stage_) seconds += stage_->plan(seconds);
+    tell_choice({"time", "about " + format_seconds(std::round(seconds)) + " on two cores",
+                 "estimated from the number of pixels"});
+  }
+
+  void learn_first_model() override {
+    learned_.emplace(learn_pixels(task_within(seconds_of_first())));
+  }
+
+  NetworkStage* network_stage() override {
+    const auto again = [this](double seconds) { return learn_pixels(task_within(seconds)); };
+    return stage_ && stage_->follows(learned_.value(), again) ? stage_.get() : nullptr;
+  }
+
+  Judged judge() override {
+    PixelClassifier& classifier = learned_.value().classifier;
+    const PixelTest& test = learned_->test;
+    warn_of_unused({{"--input", request_.encoder.input && encoder_ && classifier.network}},
+                   "the network has replaced the encoder; keep that with --frozen");
+    classifier.card.colours = colour_numbers_for(classifier.card.classes, request_.colours);
+    return {.card = classifier.card,
+            .trial = test.trial,
+            .verdict = test.verdict,
+            .weights =
+                [&classifier](const Json& figures) {
+                  classifier.card.verdict = figures;
+                  return classifier.weights();
+                },
+            .examples = test.examples};
+  }
+
+ private:
+  void consider_network() {
+    tell_choice({"unit", "one class per pixel",
+                 request_.data.target == Target::pixel ? "as --per says"
+                                                       : "the images have masks or outlines"});
+    warn_of_unused({{"--target-accuracy", request_.target_accuracy != kUsualTargetAccuracy}},
+                   "a classifier of pixels marks no answers to check");
+    Grid* const grid = prepared_.grid;
+    if (grid != nullptr) grid->expect_features(Precision::full);
+    if (prepared_.no_network) {
+      tell_choice(*prepared_.no_network);
+    } else {
+      stage_ =
+          MapStage::consider({images_, request_.model / kModelTraining, 60 * request_.minutes,
+                              request_.has_time, request_.encoder.from, named_ ? &*named_ : nullptr,
+                              request_.from_scratch, request_.warm_start, request_.seed, grid});
+    }
+    warn_of_unused({{"--invitation", !stage_ && grid != nullptr},
+                    {"--warm-start", !stage_ && request_.warm_start}},
+                   "no network is trained");
+  }
+
+  std::unique_ptr<Encoder> encoder_for_pixels() {
+    if (named_ && named_->maps_pixels() && !request_.frozen)
+      named_.reset();  // it is for the network
+    const bool has_many_channels =
+        natural_channels(catalog_) > 3 && (!named_ || named_->mean.size() <= 3);
+    if (request_.from_scratch || (has_many_channels && stage_)) {
+      tell_choice({"encoder", "none",
+                   request_.from_scratch
+                       ? "as --from-scratch says, so it uses filters alone"
+                       : "it takes at most three channels, whereas the network takes all"});
+      warn_of_encoder_options(request_.encoder);
+      return nullptr;
+    }
+    EncoderRequest wanted = request_.encoder;
+    wanted.depths = "none";
+    std::string problem;
+    auto encoder = open_encoder(wanted, std::exchange(named_, {}), catalog_, problem);
+    if (encoder) {
+      warn_of_unused(
+          {{"--pooling", !wanted.pooling.empty()}, {"--features", !wanted.features.empty()}},
+          "a classifier of pixels reads the maps of its encoder, and keeps none");
+    } else {
+      tell_warning("it uses filters alone; " + problem);
+      warn_of_encoder_options(request_.encoder);
+    }
+    return encoder;
+  }
+
+  double seconds_of_first() const {
+    return stage_ ? stage_->seconds_before() : 60 * request_.minutes;
+  }
+
+  PixelTask task_within(double seconds) const {
+    return {images_, encoder_.get(), request_.encoder.precision == Precision::automatic, seconds,
+            request_.seed};
+  }
+
+  const Prepared& prepared_;
+  const AutoRequest& request_ = prepared_.request;
+  const Catalog& catalog_ = prepared_.from.catalog;
+  std::optional<Pretrained>& named_ = prepared_.named;
+  const LabelledImages images_{prepared_.data, prepared_.from.sources};
+  std::unique_ptr<MapStage> stage_;  // if a network may follow
+  std::unique_ptr<Encoder> encoder_;
+  std::optional<PixelsLearned> learned_;
+};
+
+}  // namespace
+
+const TaskKind kTaskOfPixels{
+    .check = check_options_for_pixels,
+    .takes_all_dyes =
+        [](const AutoRequest& request, const std::optional<Pretrained>& named) {
+          return request.has_time || !named || can_begin_unet(*named);
+        },
+    .make = [](const Prepared& prepared) -> std::unique_ptr<LearningTask> {
+      return std::make_unique<TaskOfPixels>(prepared);
+    },
+    .second_stage = "A network is trained",
+    .unfinished =
+        "the training of the network has not finished, so this report is about the "
+        "classifier before it"};
+
+}  // namespace frag::trainer

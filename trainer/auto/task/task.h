@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What a task supplies to the one sequence of `fragtrain auto`, which is in automatic.cc. The
+// functions stand in the order in which it calls them.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "libfrag/labels/label_history.h"
+#include "trainer/auto/plan/choices.h"
+#include "trainer/auto/prepare/items.h"
+#include "trainer/auto/task/job_run.h"
+#include "trainer/auto/task/request.h"
+#include "trainer/report/report.h"
+
+namespace frag::trainer {
+
+// What the first step has made. It outlives the task.
+struct Prepared {
+  const AutoRequest& request;
+  const Transcript& told;
+  const PreparedData& data;
+  const ItemSources& from;  // the sources to learn from
+  const LabelHistory& history;
+  Grid* grid;                        // null: this machine computes alone
+  std::optional<Pretrained>& named;  // the weights of --from, until the task takes them
+  std::optional<Choice> no_network;  // why none is trained, if an earlier plan has found that
+};
+
+// A network that may improve on the first model, and changes that of its task if it does.
+class NetworkStage {
+ public:
+  NetworkStage() = default;
+  virtual ~NetworkStage() = default;
+  NetworkStage(const NetworkStage&) = delete;
+  NetworkStage& operator=(const NetworkStage&) = delete;
+
+  // The job on all groups but those that will test it. Absent if no group can be spared, or if a
+  // run that was stopped has trained it.
+  virtual std::optional<NetworkJob> hold_out() = 0;
+  // With the first model, on the held-out groups.
+  virtual void compare() = 0;
+  // The job in which it also learns from those, if it has one.
+  virtual std::optional<NetworkJob> go_on() { return std::nullopt; }
+};
+
+// The model that a task has so far, with its test. It refers to the task.
+struct Judged {
+  const ModelCard& card;
+  Trial trial;
+  Verdict verdict;
+  // The file of its weights, which carry these figures of the verdict.
+  std::function<std::string(const Json& figures)> weights;
+  std::function<Image(std::size_t item)> image_of{};  // these two as in Report
+  std::span<const MapExample> examples{};
+};
+
+class LearningTask {
+ public:
+  LearningTask() = default;
+  virtual ~LearningTask() = default;
+  LearningTask(const LearningTask&) = delete;
+  LearningTask& operator=(const LearningTask&) = delete;
+
+  // What `fragtrain eval` must be given for the split test.
+  virtual std::string data_of_test() const = 0;
+  // Tells its choices. False if the images have kept their dyes for a network that cannot be
+  // trained; the last choice then says why.
+  virtual bool plan() = 0;
+  // Only in a dry run: what learning would choose among, and its time.
+  virtual void tell_outlook() = 0;
+  virtual void learn_first_model() = 0;
+  // Null if no network is worth its time.
+  virtual NetworkStage* network_stage() = 0;
+  virtual Judged judge() = 0;
+};
+
+struct TaskKind {
+  // Refuses the options that it cannot take, before the images are cut.
+  void (*check)(const AutoRequest& request, const std::optional<Pretrained>& named);
+  // Whether its network would take more dyes than an encoder does.
+  bool (*takes_all_dyes)(const AutoRequest& request, const std::optional<Pretrained>& named);
+  std::unique_ptr<LearningTask> (*make)(const Prepared& prepared);
+  const char* second_stage;  // as "A network is trained"
+  const char* unfinished;    // what the report of the first model says of that stage
+};
+
+}  // namespace frag::trainer
