@@ -15,11 +15,11 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/json.h"
+#include "libfrag/base/notice.h"
 #include "libfrag/base/text.h"
 #include "libfrag/export/archive/sample_tar.h"
 #include "libfrag/ingest/cut/auto_tile.h"
 #include "libfrag/ingest/cut/group_rule.h"
-#include "libfrag/ingest/cut/tell_skipped.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "libfrag/ingest/survey/surveyed_cut.h"
 #include "libfrag/ingest/table/shown_table.h"
@@ -78,7 +78,7 @@ Json plan_json(const Plan& plan, const Recipe& recipe) {
     angles[format_degrees(angle.millidegrees)] = angle.fragments;
   Json skipped = Json::array();
   for (const auto& image : plan.skipped)
-    skipped.push_back({{"name", image.name}, {"reason", image.reason}});
+    skipped.push_back({{"name", image.name}, {"reason", image.reason.text()}});
   return {{"sources", plan.sources},
           {"fragments", plan.fragments},
           {"upper_bounds", plan.upper_bounds},
@@ -94,7 +94,7 @@ Json plan_json(const Plan& plan, const Recipe& recipe) {
           {"sizes", sizes_json(plan)},
           {"other_sizes", plan.other_sizes},
           {"cost", cost_json(plan.cost)},
-          {"notes", plan.notes},
+          {"notes", texts_of(plan.notes)},
           {"skipped", skipped},
           {"tile", recipe.tile}};
 }
@@ -258,8 +258,8 @@ void run(PlanOptions& options) {
     plan = plan_size(width, height, options.sources, recipe);
   }
   settled.explain(plan.notes);
-  tell_skipped(plan.skipped, plan.notices);
-  tell_notes(plan.notes, plan.notices);
+  for (const auto& [name, reason] : plan.skipped) tell_left_out(name, reason);
+  std::ranges::for_each(plan.notes, tell_note);
   if (options.json) {
     std::cout << json_text(plan_json(plan, recipe)) << "\n";
   } else {

@@ -6,6 +6,7 @@
 #include "frag/plan.h"
 #include "libfrag/audit/check.h"
 #include "libfrag/base/error.h"
+#include "libfrag/base/notice.h"
 #include "libfrag/base/text.h"
 #include "libfrag/export/threads.h"
 #include "libfrag/ingest/cut/auto_tile.h"
@@ -84,8 +85,9 @@ CutPlan plan(const CutRequest& request) {
                .classes = {},
                .splits = {},
                .split_problem = found.split_problem,
-               .skipped = found.skipped,
-               .notes = found.notes};
+               .skipped = {},
+               .notes = texts_of(found.notes)};
+  for (const auto& [name, reason] : found.skipped) plan.skipped.push_back({name, reason.text()});
   for (const auto& [name, part] : found.classes)
     plan.classes.push_back({name, part.sources, part.fragments});
   for (const auto& [name, part] : found.splits)

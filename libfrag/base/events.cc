@@ -124,10 +124,4 @@ std::vector<std::string> Transcript::texts(Event::Kind kind) const {
   return all;
 }
 
-Notices Transcript::notices() const {
-  Notices all;
-  for (const Event& event : events_) all.add(event.notice);
-  return all;
-}
-
 }  // namespace frag

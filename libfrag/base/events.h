@@ -18,6 +18,7 @@ void tell_result(const std::string& text);
 void tell_note(const Notice& notice);
 // Unless a Transcript of this thread has it already.
 void tell_note_once(const Notice& notice);
+// The public results of a cut have texts, and their data beside them.
 void tell_notes(const std::vector<std::string>& texts, const Notices& notices = {});
 void tell_warning(const Notice& notice);
 // For a doubt with a safe side. If someone is there to answer, it throws the question as
@@ -40,7 +41,6 @@ class Transcript {
 
   const std::vector<Event>& events() const { return events_; }
   std::vector<std::string> texts(Event::Kind kind) const;
-  Notices notices() const;
 
  private:
   friend void tell(const Event& event);

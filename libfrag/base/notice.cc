@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/base/notice.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "libfrag/base/option_names.h"
@@ -81,13 +82,40 @@ Json to_json(const Notice& notice) {
   return json;
 }
 
-Json to_json(const Notices& notices) {
-  Json all = Json::array();
-  for (const auto& [text, notice] : notices.by_text()) {
-    all.push_back(to_json(notice));
-    all.back()["text"] = text;
+void list_notices(std::span<const Notice> notices, const char* in, Json& all) {
+  for (std::size_t i = 0; i < notices.size(); ++i) {
+    if (notices[i].kind.empty()) continue;
+    all.push_back(to_json(notices[i]));
+    all.back().update({{"text", notices[i].text()}, {"in", in}, {"index", i}});
   }
-  return all;
+}
+
+std::vector<std::string> texts_of(std::span<const Notice> notices) {
+  std::vector<std::string> texts(notices.size());
+  std::ranges::transform(notices, texts.begin(), &Notice::text);
+  return texts;
+}
+
+Json notes_json(std::span<const Notice> notes) {
+  Json keys{{"notes", texts_of(notes)}, {"notices", Json::array()}};
+  list_notices(notes, "notes", keys["notices"]);
+  return keys;
+}
+
+Json messages_json(const Transcript& told, const char* left_out) {
+  Json keys{{"warnings", told.texts(Event::Kind::warning)},
+            {"notes", told.texts(Event::Kind::note)},
+            {"notices", Json::array()}};
+  for (const auto& [kind, list] : {std::pair{Event::Kind::warning, "warnings"},
+                                   {Event::Kind::note, "notes"},
+                                   {Event::Kind::left_out, left_out}}) {
+    std::vector<Notice> listed;
+    for (const Event& event : told.events()) {
+      if (event.kind == kind) listed.push_back(event.notice);
+    }
+    list_notices(listed, list, keys["notices"]);
+  }
+  return keys;
 }
 
 Notice notice_from_json(const Json& json, const std::string& what) {

@@ -110,7 +110,7 @@ ImageCells cells_of_table(const SourceScan& scan, const std::filesystem::path& i
     row.front() = name;
     row.back() = reason;
   };
-  for (const LeftOut& one : scan.left_out) add_unused(one.name, one.text);
+  for (const LeftOut& one : scan.left_out) add_unused(one.name, one.why.text());
   for (const PassedOver& one : scan.passed) {
     if (one.has_row || (one.text == kExcluded && is_image_name(one.name)))
       add_unused(one.name, one.text);

@@ -104,8 +104,7 @@ class Scanner {
                      [](const LeftOut& a, const LeftOut& b) { return a.name < b.name; });
     require_some();
     find_shared_labels();
-    for (const Notice& note : notes_on_folders(rule_, walk, scan_))
-      scan_.notes.push_back(scan_.notices.add(note));
+    for (const Notice& note : notes_on_folders(rule_, walk, scan_)) scan_.notes.push_back(note);
     return std::move(scan_);
   }
 
@@ -122,8 +121,8 @@ class Scanner {
     return sidecars_.contains(name) || sidecars_.contains(name.substr(0, name.rfind('/') + 1));
   }
 
-  void leave_out(const std::string& name, LeftOutFor reason, const std::string& text) {
-    scan_.left_out.push_back({printable(name), reason, text});
+  void leave_out(const std::string& name, LeftOutFor reason, const Notice& why) {
+    scan_.left_out.push_back({printable(name), reason, why});
   }
 
   void take_passed(const std::vector<Passed>& passed) {
@@ -226,8 +225,7 @@ class Scanner {
     LabelTable table = rule_.table.empty() && names_several_tables(table_)
                            ? join_folder_tables(table_, names, read)
                            : read("", table_);
-    for (const std::string& note : table.notes)
-      scan_.notes.push_back(scan_.notices.add(table.notices.of(note).after(table_ + ": ")));
+    for (const Notice& note : table.notes) scan_.notes.push_back(note.after(table_ + ": "));
     if (!table.about_groups.empty()) scan_.about_groups = table_ + ": " + table.about_groups;
     scan_.other_columns = table.other_columns;
     scan_.guessed_group = table.guessed_group;
@@ -309,8 +307,8 @@ class Scanner {
     });
     const auto set_aside = std::ranges::count(scan_.passed, true, &PassedOver::has_row);
     if (set_aside > 0)
-      scan_.notes.push_back(table_ + ": the column " + kNotUsed + " leaves out " +
-                            count_of(static_cast<std::uint64_t>(set_aside), "image"));
+      scan_.notes.emplace_back(table_ + ": the column " + kNotUsed + " leaves out " +
+                               count_of(static_cast<std::uint64_t>(set_aside), "image"));
   }
 
   void add_row(const LabelRow& row) {
@@ -383,11 +381,10 @@ class Scanner {
         add(name, LabelRow(), images_ / sidecar);
       } else {
         leave_out(name, LeftOutFor::no_labels,
-                  scan_.notices.add(
-                      {"no_labels", "its label file does not exist: " + sidecar +
-                                        (fs::is_regular_file(sidecar)
-                                             ? " (the path counts from the folder of images)"
-                                             : "")}));
+                  Notice{"no_labels", "its label file does not exist: " + sidecar +
+                                          (fs::is_regular_file(sidecar)
+                                               ? " (the path counts from the folder of images)"
+                                               : "")});
       }
     }
     note_unused_patterns();
@@ -398,8 +395,9 @@ class Scanner {
     for (std::size_t i = 0; i < patterns.size() && patterns.size() > 1; ++i) {
       const auto has_it = [i](const LabelledFile& file) { return fs::exists(file.class_masks[i]); };
       if (std::ranges::any_of(scan_.files, has_it)) continue;
-      scan_.notes.push_back("no image has a mask " + patterns[i] +
-                            ", so its class counts as absent; if it is not, correct the pattern");
+      scan_.notes.emplace_back(
+          "no image has a mask " + patterns[i] +
+          ", so its class counts as absent; if it is not, correct the pattern");
     }
   }
 
@@ -424,8 +422,8 @@ class Scanner {
     }
     if (!classes_.empty() && !file.class_name.empty() && !classes_.contains(file.class_name)) {
       return leave_out(name, LeftOutFor::other_class,
-                       scan_.notices.add({"other_class", "its class \"" + file.class_name +
-                                                             "\" is not among labels.classes"}));
+                       Notice{"other_class",
+                              "its class \"" + file.class_name + "\" is not among labels.classes"});
     }
     if (parts.split.empty() && rule_.from == LabelsFrom::set) parts.split = set_split_of(name);
     const std::string& group = row.group.empty() ? parts.group : row.group;
@@ -501,7 +499,7 @@ class Scanner {
     }
     if (!scan_.left_out.empty()) {
       why += " (" + std::to_string(scan_.left_out.size()) + " left out, for example " +
-             scan_.left_out.front().name + ": " + scan_.left_out.front().text + ")";
+             scan_.left_out.front().name + ": " + scan_.left_out.front().why.text() + ")";
     }
     const auto ignored = std::ranges::find_if(scan_.passed, [](const PassedOver& file) {
       return file.unexpected || file.text == kExcluded;

@@ -75,7 +75,7 @@ inline bool is_fault(LeftOutFor reason) {
 struct LeftOut {
   std::string name;  // relative to the image folder
   LeftOutFor reason = LeftOutFor::unlisted;
-  std::string text;      // the reason for people, and what to do
+  Notice why;            // the reason for people, and what to do
   std::string group{};   // of a missing file, if all its rows state the same
   bool has_row = false;  // it is unlisted, because its row has no class
 };
@@ -93,11 +93,10 @@ struct SourceScan {
   std::vector<LabelledFile> files;  // sorted by name, page and box
   std::vector<LeftOut> left_out;    // sorted by name
   std::vector<PassedOver> passed;   // sorted by name
-  std::vector<std::string> notes;   // possible mistakes, described for people
+  std::vector<Notice> notes;        // possible mistakes, described for people
   std::string
       about_groups;  // how a table's groups were guessed, for errors on groups; may be empty
   std::vector<std::string> other_columns{};  // titles; see ScanOptions
-  Notices notices{};                         // of the notes, and of the texts of `left_out`
   std::string guessed_group{};               // the title of the group's column, if that was a guess
   std::map<std::string, std::string> keys{};  // of a recipe, as a table of images states them
 };

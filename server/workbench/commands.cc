@@ -69,7 +69,7 @@ void CommandLog::take(std::string_view line) {
     error_ = printable(event->text);
     if (json.value("notice", Json()).is_object()) {
       notices_ = Json::array({json["notice"]});
-      notices_.back()["text"] = *error_;
+      notices_.back().update({{"text", *error_}, {"in", "problem"}});
     }
   }
   output_ += printable(event ? cli::line_of(*event, "fragtrain") : std::string(line)) + "\n";

@@ -82,15 +82,13 @@ Json sorted_into_classes(const fs::path& images, const Settings& settings) {
   Json rows = Json::array(), left_out = Json::array();
   for (const LabelledFile& entry : scan.files) rows.push_back(row_of(entry, groups));
   for (const LeftOut& one : scan.left_out)
-    left_out.push_back({{"name", one.name}, {"reason", one.text}});
+    left_out.push_back({{"name", one.name}, {"reason", one.why.text()}});
   for (const PassedOver& one : scan.passed) {
     if (one.unexpected) left_out.push_back({{"name", one.name}, {"reason", one.text}});
   }
-  return {{"images", std::move(rows)},
-          {"left_out", std::move(left_out)},
-          {"notes", scan.notes},
-          {"notices", to_json(scan.notices)},
-          {"problem", ""}};
+  Json list{{"images", std::move(rows)}, {"left_out", std::move(left_out)}, {"problem", ""}};
+  list.update(notes_json(scan.notes));
+  return list;
 }
 
 Json without_classes(const std::vector<std::string>& files, const std::string& problem) {

@@ -23,12 +23,14 @@ Settings Settings::with_own(const char* kind) const {
 SourceScan Settings::scan(const std::filesystem::path& images, bool other_columns) const {
   if (!own.empty()) {
     SourceScan scan;
+    std::vector<std::string> notes;
     for (std::string& name :
-         unlabelled_images(images, AskedRecipe::of_toml(keys_to_toml(keys)), scan.notes)) {
+         unlabelled_images(images, AskedRecipe::of_toml(keys_to_toml(keys)), notes)) {
       LabelledFile& entry = scan.files.emplace_back();
       entry.path = images / name;
       entry.name = std::move(name);
     }
+    scan.notes.assign(notes.begin(), notes.end());
     return scan;
   }
   Recipe of_auto = recipe();

@@ -71,7 +71,6 @@ def notices():
     takers = [
         r"\btell_(?:note|note_once|warning)\)?\(\s*{",
         r"\btell_remark\(\s*{{",
-        r"notices\.add\(\s*{",
         r"\b(?:notice|why) = {",
         r"\bMixedScales{[^;{]*{",
         r"\bremarked\([^;{]*{",

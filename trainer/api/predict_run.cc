@@ -148,11 +148,9 @@ Predictions PredictRun::run() {
               {"classes", card_.classes},
               {"images", std::move(rows_)},
               {"left_out", json_of_skipped(result_.left_out)},
-              {"ignored", json_of_skipped(measured_.ignored)},
-              {"warnings", result_.warnings},
-              {"notes", result_.notes},
-              {"notices", to_json(told_.notices())},
-              {"device", compute_device()}};
+              {"ignored", json_of_skipped(measured_.ignored)}};
+    json.update(messages_json(told_, "left_out"));
+    json["device"] = compute_device();
     json.update(more);
     result_.json = json_text(json, 2);
   }

@@ -217,10 +217,8 @@ class AutoRun {
   }
 
   Json with_remarks(Json record) const {
-    record.update({{"skipped", skipped_json(data_.skipped)},
-                   {"warnings", told_.texts(Event::Kind::warning)},
-                   {"notes", told_.texts(Event::Kind::note)},
-                   {"notices", to_json(told_.notices())}});
+    record["skipped"] = skipped_json(data_.skipped);
+    record.update(messages_json(told_, "skipped"));
     return record;
   }
 

@@ -113,9 +113,8 @@ void run_count(const CountArguments& arguments) {
       "among specimens." +
       (left_out.empty() ? ""
                         : " The fractions are of the area without " + join(left_out, ", ") + ".");
-  json["notes"] = named.notes;
-  json["notices"] = to_json(named.notices);
-  tell_notes(named.notes, named.notices);
+  json.update(notes_json(named.notes));
+  std::ranges::for_each(named.notes, tell_note);
   if (!arguments.output.empty()) write_table_output(arguments.output, count_table(json["classes"]));
   const std::string text = arguments.json
                                ? json_text(json, 2)

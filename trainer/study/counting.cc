@@ -123,7 +123,7 @@ class StudyCounting {
         {{"--seed", record_.seed != StudyOptions().seed && record_.seed != earlier.seed}},
         "a count keeps the seed with which it began");
     record_ = std::move(earlier);
-    if (!named_.points.empty()) tell_notes(named_.notes, named_.notices);
+    if (!named_.points.empty()) std::ranges::for_each(named_.notes, tell_note);
   }
 
   // Calls work(image, points) for each image that has any.

@@ -85,10 +85,8 @@ Json write_study(const Study& study, const Transcript& told, std::size_t lines_o
                {"factors", factors_of_study(study)},
                {"methods", methods},
                {"captions", captions},
-               {"files", files},
-               {"warnings", told.texts(Event::Kind::warning)},
-               {"notes", told.texts(Event::Kind::note)},
-               {"notices", to_json(told.notices())}});
+               {"files", files}});
+  json.update(messages_json(told, "left_out"));
   write_file_atomic(folder / kStudyRecord, json_text(json) + "\n");
   return json;
 }

@@ -159,11 +159,6 @@ SettledRecipe settled_with(const AskedRecipe& asked, const TileChoice& choice) {
 
 }  // namespace
 
-void SettledRecipe::explain(std::vector<std::string>& notes) const {
-  if (reason.empty()) return;
-  notes.insert(notes.begin(), "tile auto is " + std::to_string(recipe.tile) + " px: " + reason);
-}
-
 SettledRecipe settle_recipe(const AskedRecipe& asked, const Survey& survey) {
   const Recipe provisional = asked.provisional();
   if (!asked.has_auto_tile()) return {provisional};

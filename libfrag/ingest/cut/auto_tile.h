@@ -20,7 +20,11 @@ struct SettledRecipe {
       false;  // a few small images make the tile less than half of what the others allow
 
   // Puts "tile auto is 64 px: REASON" first in `notes`, if there is a reason.
-  void explain(std::vector<std::string>& notes) const;
+  template <class Note>
+  void explain(std::vector<Note>& notes) const {
+    if (reason.empty()) return;
+    notes.emplace(notes.begin(), "tile auto is " + std::to_string(recipe.tile) + " px: " + reason);
+  }
 };
 
 // The recipe for the surveyed images; equal images give equal tiles. Errc::usage if the recipe's

@@ -174,7 +174,7 @@ class FieldJoiner {
     const auto bad = std::ranges::find(scan_.left_out, LeftOutFor::bad_field, &LeftOut::reason);
     const std::string example = bad == scan_.left_out.end()
                                     ? single_.front().name + ": " + kUnmarked
-                                    : bad->name + ": " + bad->text;
+                                    : bad->name + ": " + bad->why.text();
     throw Error(Errc::bad_input, images_.string() + ": no field can be joined from " +
                                      join(marks, ", ") + "; for example " + example);
   }

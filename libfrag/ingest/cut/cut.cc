@@ -85,17 +85,16 @@ class Cutter {
                              update != nullptr && update->as_cut ? nullptr : old)),
         builder_(recipe_, angles_, options, old),
         withdrawn_(options) {
-    result_.notes = scan_.notes;
-    result_.notices = scan_.notices;
+    for (const Notice& one : scan_.notes) note(one);
     note(note_on_unlisted(scan_));
     if (old == nullptr && !options.replaces_any) require_replaceable(options.dataset, scan_.files);
     if (old == nullptr && options.expects_updates) checked_.emplace(options.dataset);
     for (const PassedOver& passed : scan_.passed) report_.add_left_out(passed.name, passed.text);
     for (const LeftOut& left : scan_.left_out) {
-      report_.add_left_out(left.name, left.text);
-      if (left.reason != LeftOutFor::unlisted) result_.skipped.push_back({left.name, left.text});
+      report_.add_left_out(left.name, left.why.text());
+      if (left.reason != LeftOutFor::unlisted) skip(left.name, left.why);
       if (is_fault(left.reason) && options.on_bad_image == OnBadImage::stop)
-        throw Error(Errc::bad_input, left.name + ": " + left.text);
+        throw Error(Errc::bad_input, left.why.after(left.name + ": "));
     }
     if (update != nullptr) {
       withdrawn_.admit(update->admit, scan_);
@@ -140,7 +139,7 @@ class Cutter {
     Staging staging(options_.dataset, target);
     resumable(staging, [&] {
       read_all(staging);
-      note(note_on_small_images(result_.skipped, result_.notices));
+      note(note_on_small_images(unused_));
       if (old != nullptr && result_.added == 0) {
         result_ = without_images(*old);
       } else {
@@ -184,6 +183,11 @@ class Cutter {
 
   void note(const Notice& notice) {
     if (!notice.statement.empty()) result_.notes.push_back(result_.notices.add(notice));
+  }
+
+  void skip(const std::string& name, const Notice& reason) {
+    unused_.push_back({name, reason});
+    result_.skipped.push_back({name, result_.notices.add(reason)});
   }
 
   // No image was added, but the recipe may say something new about the dataset.
@@ -289,7 +293,7 @@ class Cutter {
 
   void require_good(const Examination& examined) const {
     if (examined.problems.empty() || options_.on_bad_image != OnBadImage::stop) return;
-    const Notice problem = examined.notices.of(examined.problems.front());
+    const Notice& problem = examined.problems.front();
     throw Error(Errc::bad_input, with_tile_auto(problem).after(examined.name + ": "));
   }
 
@@ -299,7 +303,7 @@ class Cutter {
       put(examined, store);
     } catch (const Error& error) {
       if (error.code() != Errc::not_found && error.code() != Errc::bad_input) throw;
-      examined.problems.push_back(error.what());
+      examined.problems.push_back(error.notice());
       examined.sources.clear();
     }
   }
@@ -346,9 +350,7 @@ class Cutter {
 
   void take(Examination examined) {
     if (withdrawn_.skips(examined)) return;
-    for (const std::string& problem : examined.problems)
-      result_.skipped.push_back({examined.name, problem});
-    result_.notices.add_all(examined.notices);
+    for (const Notice& problem : examined.problems) skip(examined.name, problem);
     remarks_.add(examined);
     label_notes_.add(examined);
     report_.add(examined);
@@ -398,7 +400,7 @@ class Cutter {
 
   void finish_update(Staging& staging, const DatasetFolder& old, const UpdateOptions& update,
                      SourceChanges& changes) {
-    note(note_on_small_images(result_.skipped, result_.notices));
+    note(note_on_small_images(unused_));
     Tables tables = revise(update, changes);
     record_admission(options_.dataset, withdrawn_.lifted());
     if (!update.admit.empty()) heed_recorded_withdrawals(old.catalog(), options_.dataset);
@@ -429,13 +431,13 @@ class Cutter {
         throw Error(Errc::bad_input, options_.images.string() +
                                          ": all of its images were withdrawn from " +
                                          options_.dataset.string());
-      const Notice small = note_on_small_images(result_.skipped, result_.notices);
+      const Notice small = note_on_small_images(unused_);
       // Files without a label come first among the skipped ones, but are not among the jobs.
       const auto unlabelled = static_cast<std::size_t>(std::ranges::count_if(
           scan_.left_out, [](const LeftOut& one) { return one.reason != LeftOutFor::unlisted; }));
-      const SkippedImage& first = result_.skipped[unlabelled % result_.skipped.size()];
+      const UnusedImage& first = unused_[unlabelled % unused_.size()];
       const Notice why =
-          small.kind.empty() ? result_.notices.of(first.reason) : small.after(first.reason + "; ");
+          small.kind.empty() ? first.reason : small.after(first.reason.text() + "; ");
       throw Error(
           Errc::bad_input,
           why.after(options_.images.string() + ": none of its " + std::to_string(jobs_.size()) +
@@ -510,6 +512,7 @@ class Cutter {
   LabelNotes label_notes_;
   SizeCounts sizes_;  // of the added sources
   CutResult result_;
+  std::vector<UnusedImage> unused_;  // as in its `skipped`
 };
 
 }  // namespace

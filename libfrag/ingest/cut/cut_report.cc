@@ -5,6 +5,7 @@
 
 #include "libfrag/base/csv_cell.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/notice.h"
 #include "libfrag/base/text.h"
 #include "libfrag/ingest/cut/label_notes.h"
 
@@ -28,7 +29,7 @@ void CutReport::add(const Examination& examined) {
     kept += kept_of(source);
   }
   Row& row = rows_[examined.name];
-  std::vector<std::string> reasons = examined.problems;
+  std::vector<std::string> reasons = texts_of(examined.problems);
   if (!row.reason.empty()) reasons.insert(reasons.begin(), row.reason);
   row.fate = examined.sources.empty() ? "left out" : reasons.empty() ? "used" : "used in part";
   row.counts = std::to_string(examined.sources.size()) + "," + std::to_string(fragments) + "," +

@@ -96,7 +96,7 @@ class FileExaminer {
       open(result_.file.path);
     } catch (const Error& error) {
       if (error.code() != Errc::bad_input) throw;
-      result_.problems.push_back(result_.notices.add(error.notice()));
+      result_.problems.push_back(error.notice());
       return std::move(result_);
     }
     for (const LabelledFile& entry : entries_) {
@@ -157,8 +157,8 @@ class FileExaminer {
     const std::uint32_t count = file_->pages();
     const std::optional<std::int64_t> one = entry.page ? entry.page : settings_.recipe.page;
     if (one && *one >= count) {
-      result_.problems.push_back("it has no page " + std::to_string(*one) +
-                                 "; its pages are 0 to " + std::to_string(count - 1));
+      result_.problems.emplace_back("it has no page " + std::to_string(*one) +
+                                    "; its pages are 0 to " + std::to_string(count - 1));
       return {};
     }
     if (!entry.page && one) remark(Remark::other_pages, count - 1);
@@ -228,8 +228,7 @@ class FileExaminer {
       if (problem.last != problem.first)
         pages =
             "pages " + std::to_string(problem.first) + " to " + std::to_string(problem.last) + ": ";
-      result_.problems.push_back(
-          result_.notices.add(problem.reason.after(file_->pages() > 1 ? pages : "")));
+      result_.problems.push_back(problem.reason.after(file_->pages() > 1 ? pages : ""));
     }
   }
 

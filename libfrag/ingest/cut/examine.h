@@ -44,13 +44,20 @@ enum class Remark {
   misread,        // sources for which the dataset's earlier decoder gives wrong pixels
 };
 
+// As SkippedImage, with the data of its reason.
+struct UnusedImage {
+  std::string name;
+  Notice reason;
+
+  bool operator==(const UnusedImage&) const = default;
+};
+
 struct Examination {
   std::string name;  // relative to the image folder
   FileState state;   // to detect later changes
   std::vector<ExaminedSource> sources;
   // Why the file, or some of its pages, gave no source.
-  std::vector<std::string> problems;
-  Notices notices;                          // of these
+  std::vector<Notice> problems;
   std::map<Remark, std::uint64_t> remarks;  // how many pages, sources or files they are about
   std::map<Remark, std::string> details;    // the values of the first, for some remarks
   // What to store: one body for all sources, or one per source if pixels were re-encoded; empty if

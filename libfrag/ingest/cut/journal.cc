@@ -76,12 +76,14 @@ Json entry_json(const JournalEntry& entry) {
   Json details = Json::array();
   for (const auto& [remark, text] : entry.examined.details)
     details.push_back({static_cast<int>(remark), text});
+  Json notices = Json::array();
+  list_notices(entry.examined.problems, "problems", notices);
   return {{"name", entry.examined.name},
           {"bytes", entry.examined.state.bytes},
           {"changed", entry.examined.state.changed},
           {"labels", entry.examined.state.labels},
-          {"problems", entry.examined.problems},
-          {"notices", to_json(entry.examined.notices)},
+          {"problems", texts_of(entry.examined.problems)},
+          {"notices", notices},
           {"remarks", remarks},
           {"details", details},
           {"sources", sources},
@@ -96,9 +98,13 @@ JournalEntry entry_from(const Json& json) {
   state.bytes = json_get<std::uint64_t>(json, "bytes", what);
   state.changed = json_get<std::int64_t>(json, "changed", what);
   state.labels = json_get<std::string>(json, "labels", what);
-  entry.examined.problems = json_get<std::vector<std::string>>(json, "problems", what);
-  for (const Json& one : json.value("notices", Json::array()))
-    entry.examined.notices.add(notice_from_json(one, what));
+  std::vector<Notice>& problems = entry.examined.problems;
+  for (std::string& text : json_get<std::vector<std::string>>(json, "problems", what))
+    problems.emplace_back(std::move(text));
+  for (const Json& one : json.value("notices", Json::array())) {
+    if (const std::size_t index = one.value("index", problems.size()); index < problems.size())
+      problems[index] = notice_from_json(one, what);
+  }
   for (const Json& remark : json_get<Json>(json, "remarks", what))
     entry.examined.remarks[remark.at(0).get<Remark>()] = remark.at(1).get<std::uint64_t>();
   for (const Json& detail : json.value("details", Json::array()))

@@ -94,14 +94,12 @@ class Planner {
   }
 
   void note(const Notice& notice) {
-    if (!notice.statement.empty()) plan_.notes.push_back(plan_.notices.add(notice));
+    if (!notice.statement.empty()) plan_.notes.push_back(notice);
   }
   // Pages with the same problem are one line.
   void skip(const std::string& name, const Notice& notice) {
-    const std::string reason = plan_.notices.add(notice);
-    std::vector<SkippedImage>& skipped = plan_.skipped;
-    if (skipped.empty() || skipped.back().name != name || skipped.back().reason != reason)
-      skipped.push_back({name, reason});
+    const UnusedImage one{name, notice};
+    if (plan_.skipped.empty() || plan_.skipped.back() != one) plan_.skipped.push_back(one);
   }
 
   // Adds the sources of one entry, reported under its name.
@@ -123,7 +121,7 @@ class Planner {
   Plan finish() {
     for (const auto& [size, count] : sizes_)
       plan_.sizes.push_back({size.first, size.second, count, {}});
-    note(note_on_small_images(plan_.skipped, plan_.notices));
+    note(note_on_small_images(plan_.skipped));
     note(note_on_empty_angles(sizes_, counter_.angles(), recipe_.tiling()));
     add_coverage(plan_, recipe_, counter_.angles());
     if (!sources_.empty()) count_by_split();
@@ -172,10 +170,10 @@ class Planner {
       for (const std::string& text : notes_on_groups(catalog)) note(text);
     }
     note(note_on_scales(catalog));
-    std::vector<SkippedImage> damaged;
+    std::vector<UnusedImage> damaged;
     plan_.cost = measure_cost(catalog, entries_, damaged);
-    for (const SkippedImage& image : damaged)
-      note("frag cut would leave out " + image.name + ": " + image.reason +
+    for (const UnusedImage& image : damaged)
+      note("frag cut would leave out " + image.name + ": " + image.reason.text() +
            "; there may be more, because a plan decodes only a few images");
   }
 
@@ -210,11 +208,11 @@ Plan plan_folder(const std::filesystem::path& images, const Recipe& recipe) {
   Survey survey = survey_images(images, recipe, "plan");
   const SourceScan& scan = survey.scan;
   Planner planner(recipe);
-  for (const std::string& text : scan.notes) planner.note(scan.notices.of(text));
+  for (const Notice& note : scan.notes) planner.note(note);
   planner.note(note_on_unlisted(scan));
   planner.note(note_on_shares(recipe.split));
   for (const LeftOut& left : scan.left_out) {
-    if (left.reason != LeftOutFor::unlisted) planner.skip(left.name, left.text);
+    if (left.reason != LeftOutFor::unlisted) planner.skip(left.name, left.why);
   }
   for (std::size_t i = 0; i < scan.files.size(); ++i)
     planner.add(scan.files[i], std::move(survey.headers[i]));

@@ -14,6 +14,7 @@
 
 #include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/ingest/cut/cut.h"
+#include "libfrag/ingest/cut/examine.h"
 
 namespace frag {
 
@@ -73,9 +74,8 @@ struct Plan {
   std::vector<std::pair<std::string, PlannedClass>> splits;
   std::string split_problem;  // why cut would refuse the split
   std::optional<PlanCost> cost;
-  std::vector<std::string> notes;     // possible mistakes, one sentence each
-  Notices notices;                    // of these, and of the reasons in `skipped`
-  std::vector<SkippedImage> skipped;  // images whose headers already show that they cannot be used
+  std::vector<Notice> notes;         // possible mistakes, one sentence each
+  std::vector<UnusedImage> skipped;  // images whose headers already show that they cannot be used
 };
 
 inline constexpr std::size_t kPlannedSizes = 5;

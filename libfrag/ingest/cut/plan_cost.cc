@@ -111,7 +111,7 @@ class ShardMeter {
 class CostMeter {
  public:
   CostMeter(const Catalog& planned, std::span<const LabelledFile* const> entries,
-            std::vector<SkippedImage>& unusable)
+            std::vector<UnusedImage>& unusable)
       : planned_(planned), entries_(entries), unusable_(unusable) {}
 
   std::optional<PlanCost> run() {
@@ -159,8 +159,7 @@ class CostMeter {
     const Watch whole;
     const Examination examined = examine(pages, {planned_.recipe(), planned_.angles()});
     const double both = whole.seconds();
-    for (const std::string& problem : examined.problems)
-      unusable_.push_back({examined.name, problem});
+    for (const Notice& problem : examined.problems) unusable_.push_back({examined.name, problem});
     if (examined.sources.empty())
       throw Error(Errc::bad_input, examined.name + " contains no usable source");
     const Watch opening;
@@ -253,7 +252,7 @@ class CostMeter {
 
   const Catalog& planned_;
   const std::span<const LabelledFile* const> entries_;
-  std::vector<SkippedImage>& unusable_;
+  std::vector<UnusedImage>& unusable_;
   std::uint64_t measured_ = 0, fragments_ = 0;
   Work reading_;               // in bytes of files
   Work examining_, decoding_;  // in pixels
@@ -267,7 +266,7 @@ class CostMeter {
 
 std::optional<PlanCost> measure_cost(const Catalog& planned,
                                      std::span<const LabelledFile* const> entries,
-                                     std::vector<SkippedImage>& unusable) {
+                                     std::vector<UnusedImage>& unusable) {
   return CostMeter(planned, entries, unusable).run();
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "libfrag/dataset/catalog.h"
+#include "libfrag/ingest/cut/examine.h"
 #include "libfrag/ingest/cut/plan.h"
 #include "libfrag/labels/labels.h"
 
@@ -18,6 +19,6 @@ namespace frag {
 // images that turn out to be unusable to `unusable`. Single-threaded.
 std::optional<PlanCost> measure_cost(const Catalog& planned,
                                      std::span<const LabelledFile* const> entries,
-                                     std::vector<SkippedImage>& unusable);
+                                     std::vector<UnusedImage>& unusable);
 
 }  // namespace frag

@@ -27,10 +27,10 @@ Notice with_tile_auto(Notice reason) {
   return reason;
 }
 
-Notice note_on_small_images(const std::vector<SkippedImage>& skipped, const Notices& notices) {
+Notice note_on_small_images(const std::vector<UnusedImage>& skipped) {
   std::set<std::string> names;
-  for (const SkippedImage& image : skipped) {
-    if (smaller_tile_fits(notices.of(image.reason))) names.insert(image.name);
+  for (const UnusedImage& image : skipped) {
+    if (smaller_tile_fits(image.reason)) names.insert(image.name);
   }
   if (names.empty()) return {};
   return {"small_images",

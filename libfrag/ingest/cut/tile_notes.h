@@ -12,6 +12,7 @@
 
 #include "frag/cut.h"
 #include "libfrag/image/geometry/tiling.h"
+#include "libfrag/ingest/cut/examine.h"
 
 namespace frag {
 
@@ -29,7 +30,7 @@ std::size_t empty_angles(std::int64_t width, std::int64_t height, std::span<cons
 Notice with_tile_auto(Notice reason);
 
 // Points to --tile auto if images were left out for their size; otherwise empty.
-Notice note_on_small_images(const std::vector<SkippedImage>& skipped, const Notices& notices);
+Notice note_on_small_images(const std::vector<UnusedImage>& skipped);
 
 // Empty unless most angles give no fragment in at least half of the sources.
 Notice note_on_empty_angles(const SizeCounts& sizes, std::span<const Angle> angles,

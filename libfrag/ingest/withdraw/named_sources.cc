@@ -54,7 +54,7 @@ NamedForWithdrawal::NamedForWithdrawal(const WithdrawOptions& options, const Rec
   if (const auto bad = std::ranges::find(scan.left_out, LeftOutFor::bad_row, &LeftOut::reason);
       bad != scan.left_out.end())
     throw Error(Errc::bad_input,
-                bad->text + "; a withdrawal needs every row, to know whose image it is");
+                bad->why.text() + "; a withdrawal needs every row, to know whose image it is");
   for (LabelledFile& file : scan.files) {
     if (!file.group) file.group = rule.is_given() ? rule.group_of(file.name) : file.name;
     stated_[file.name].push_back(std::move(file));

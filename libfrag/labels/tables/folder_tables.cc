@@ -120,8 +120,7 @@ LabelTable join_folder_tables(const std::string& pattern, const std::vector<std:
         (all.*rows).push_back(std::move(row));
       }
     }
-    all.notices.add_all(table.notices);
-    for (std::string& note : table.notes) {
+    for (Notice& note : table.notes) {
       if (std::ranges::count(all.notes, note) == 0) all.notes.push_back(std::move(note));
     }
   }

@@ -501,8 +501,8 @@ LabelTable parse_label_table(std::string_view bytes, const std::string& name, co
                        ""}
           : read_shaped_table(bytes, name, reader.search(), rule.sheet, take);
   LabelTable table;
-  table.notes = shape.notes;
-  std::vector<std::string>& notes = table.notes;
+  std::vector<Notice>& notes = table.notes;
+  notes.assign(shape.notes.begin(), shape.notes.end());
   table.rows = std::move(reader.rows);
   table.other_columns = std::move(reader.other_titles);
   table.keys = std::move(reader.keys);
@@ -511,7 +511,8 @@ LabelTable parse_label_table(std::string_view bytes, const std::string& name, co
   std::vector<std::string> on_groups = {reader.group_note()};
   const bool gives_groups = reader.has_groups() && !context.has_group_rule;
   if ((context.decoder >= Decoder::v3 || reader.is_exact()) && shape.specimens.empty())
-    notes.push_back(complete_paths(table.rows, name, rule.file, context.files, context.is_image));
+    notes.emplace_back(
+        complete_paths(table.rows, name, rule.file, context.files, context.is_image));
   if (context.decoder >= Decoder::v3 && !reader.is_exact()) {
     if (gives_groups) on_groups.push_back(repeat_groups_downwards(table.rows));
     if (!names_a_file(table.rows, context.files))
@@ -520,21 +521,21 @@ LabelTable parse_label_table(std::string_view bytes, const std::string& name, co
   std::erase(on_groups, "");
   table.about_groups = join(on_groups, "; ");
   set_bad_rows_aside(table);
-  notes.push_back(set_unlabelled_aside(table, reader.advice_on_missing_class()));
+  notes.emplace_back(set_unlabelled_aside(table, reader.advice_on_missing_class()));
   table.rows = sorted(std::move(table.rows));
-  notes.push_back(check_files(table.rows, name));
+  notes.emplace_back(check_files(table.rows, name));
   set_bad_rows_aside(table);
-  notes.push_back(note_on_bad_rows(table, name));
+  notes.emplace_back(note_on_bad_rows(table, name));
   const auto has_group = [](const LabelRow& row) { return !row.group.empty(); };
   if (gives_groups && (!reader.is_exact() || std::ranges::any_of(table.rows, has_group)))
     on_groups.push_back(note_on_empty_groups(table.rows));
-  const auto add = [&notes](const std::vector<std::string>& more) {
+  const auto add = [&notes](const auto& more) {
     notes.insert(notes.end(), more.begin(), more.end());
   };
   add(on_groups);
-  for (const Notice& note : reader.notes()) notes.push_back(table.notices.add(note));
+  add(reader.notes());
   if (rule.classes.empty()) add(notes_on_class_cells(table.rows));
-  std::erase(notes, "");
+  std::erase(notes, Notice());
   return table;
 }
 

@@ -52,8 +52,7 @@ struct TableContext {
 struct LabelTable {
   std::vector<LabelRow> rows;                // with a class, sorted by path, page and box
   std::vector<LabelRow> unlabelled;          // without one, sorted likewise; a path may be empty
-  std::vector<std::string> notes;            // for people: what was guessed, left out or not used
-  Notices notices;                           // of the notes
+  std::vector<Notice> notes;                 // for people: what was guessed, left out or not used
   std::string about_groups;                  // those of the notes that say how groups were guessed
   std::vector<std::string> other_columns{};  // their titles, if the context asks for them
   std::string guessed_group{};               // the title of the group's column, if that was a guess

@@ -2,7 +2,7 @@
 //
 // Asks a command that stays running, and shows its progress while it starts.
 import { make, pause } from "./asking.js";
-import { learn_notices, sentence } from "./notices.js";
+import { sentence, with_notices } from "./notices.js";
 import { project, send, text_of_error } from "./project.js";
 import { progress_of, show_assisting } from "./task.js";
 import { button, command_details } from "./words.js";
@@ -36,9 +36,8 @@ export function assistant({ path, status, question, take }) {
     for (let json; is_due && (json = question());) {
       is_due = false;
       const answer = await send(path, { json });
-      learn_notices(answer);
       if (answer.state === "failed")
-        return show_failure(answer.problem, answer.command, answer.output);
+        return show_failure(with_notices(answer).problem, answer.command, answer.output);
       if (answer.state === "ready") {
         status.replaceChildren();
         await take(answer, json);

@@ -6,7 +6,7 @@ import { $, get_json, make } from "./asking.js";
 import { show_count } from "./counting.js";
 import { dropped_files, limit_text, upload, when_chosen } from "./dropping.js";
 import { is_model, open_model } from "./model_actions.js";
-import { kind_of, learn_notices } from "./notices.js";
+import { with_notices } from "./notices.js";
 import {
   attempt,
   choose_model,
@@ -244,7 +244,7 @@ function show_model() {
   );
   if (!model) return;
   $("with-model").value = model.number;
-  $("model-grade").textContent = grade_text(model.verdict);
+  $("model-grade").textContent = grade_text(with_notices(model).verdict);
   $("model-grade").dataset.grade = model.grade ?? "unknown";
   $("drop-limit").textContent =
     `Files of up to ${limit_text()} are copied. Folders among your images are read in place.`;
@@ -254,9 +254,9 @@ function show_model() {
   );
 }
 
-function show_notes({ hidden, regions }, found) {
+function show_notes({ hidden, regions }, record) {
+  const found = with_notices(record);
   const { warnings, notes, images } = found;
-  learn_notices(found);
   const is_meant = ({ image }) => !regions || regions[image] || regions[item_for(image, {}).file];
   const left_out = found.left_out.filter(is_meant);
   const lacking = left_out
@@ -273,7 +273,7 @@ function show_notes({ hidden, regions }, found) {
         "the least sure come first",
     );
   // The page has its own words for the first, and a button for the second.
-  const is_needless = (text) => kind_of(text) === "all_doubtful" || /fragtrain count /.test(text);
+  const is_needless = (text) => text.kind === "all_doubtful" || /fragtrain count /.test(text);
   const plain = (texts) => texts.filter((text) => !is_needless(text)).map(with_remedy);
   $("found-notes").replaceChildren(
     ...[...lacking, ...plain(warnings)].map((parts) => make("li", { class: "bad" }, ...parts)),

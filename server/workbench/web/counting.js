@@ -4,7 +4,7 @@
 // area fractions by them. The model's map is never shown meanwhile.
 import { $, get_json, make, number } from "./asking.js";
 import { class_of_key, key_mark } from "./class_list.js";
-import { for_page, kind_of, learn_notices } from "./notices.js";
+import { for_page, with_notices } from "./notices.js";
 import { in_order, item_for, project, send, tell } from "./project.js";
 import { say_in_viewer, step, view_items } from "./viewer.js";
 import { area_text, colour_at, count_of, list_button, refill, swatch } from "./words.js";
@@ -61,8 +61,7 @@ function share_row({ name, share, interval, um2, um2_interval }) {
 }
 
 function show_shares(found) {
-  learn_notices(found);
-  const notes = (found?.notes ?? []).filter((note) => kind_of(note) !== "unfinished_count");
+  const notes = (with_notices(found)?.notes ?? []).filter(({ kind }) => kind !== "unfinished_count");
   const parts = count.result.regions ? "regions" : "images";
   const text = found
     ? `From ${count_of(found.points, "point")}, with 95\u00a0% intervals for these ${parts} ` +

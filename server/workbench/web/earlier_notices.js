@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The notices of a record that release 0.5.0 or an earlier one wrote. It has only texts, which
-// can no longer change.
+// The notices of records that earlier releases wrote, whose texts can no longer change. Those of
+// 0.6.0 do not say where their texts stand, and earlier ones have only texts.
 const KINDS = [
   ["no_labels", /^its label file does not exist/],
   ["other_class", /is not among labels\.classes$/],
@@ -10,24 +10,33 @@ const KINDS = [
   ["all_doubtful", /"doubt"/],
 ];
 
-// Those verdicts say "share" for an area fraction.
+// Verdicts up to 0.5.0 say "share" for an area fraction.
 const in_plain_words = (text) =>
   text
     .replaceAll(/\bshares(?: of area)?\b(?! an? )/g, "area fractions")
     .replaceAll(/\bShares(?: of area)?\b/g, "Area fractions");
 
-export function earlier_notices({ notes = [], warnings = [], skipped = [], verdict }) {
-  const texts = [
-    ...notes,
-    ...warnings,
-    ...skipped.map(({ reason }) => reason),
-    ...(verdict?.summary ?? []),
-    ...(verdict?.warnings ?? []).map(({ text }) => text),
-    verdict?.headline ?? "",
-  ];
-  return texts.map((text) => ({
-    text,
-    kind: KINDS.find(([, pattern]) => pattern.test(text))?.[0] ?? "",
-    statement: in_plain_words(text),
-  }));
+function reword(record) {
+  const { verdict } = record;
+  for (const key of ["notes", "warnings"]) record[key] &&= record[key].map(in_plain_words);
+  if (!verdict) return;
+  verdict.summary &&= verdict.summary.map(in_plain_words);
+  verdict.headline &&= in_plain_words(verdict.headline);
+  for (const warning of verdict.warnings ?? []) warning.text = in_plain_words(warning.text);
+}
+
+// The notices of any record, each with its place. It may change the words of an earlier one.
+export function placed_notices(record) {
+  const { notices } = record;
+  if (notices?.every((one) => one.in)) return notices;
+  if (!notices) reword(record);
+  const notice_of = (text) =>
+    notices?.find((one) => one.text === text) ?? {
+      kind: KINDS.find(([, pattern]) => pattern.test(text))?.[0] ?? "",
+    };
+  return ["notes", "warnings", "skipped", "left_out"].flatMap((key) =>
+    (Array.isArray(record[key]) ? record[key] : [])
+      .map((one, index) => ({ ...notice_of(one.reason ?? one), in: key, index }))
+      .filter(({ kind }) => kind),
+  );
 }

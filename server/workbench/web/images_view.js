@@ -3,7 +3,7 @@
 // The view Images: classes with their thumbnails, corrections, copies, and files that are left out.
 import { $, get_json, make, number } from "./asking.js";
 import { card, show_growing } from "./cards.js";
-import { learn_notices, note_items } from "./notices.js";
+import { note_items, with_notices } from "./notices.js";
 import { own, own_item } from "./own_labels.js";
 import {
   change_settings,
@@ -164,8 +164,7 @@ function warnings() {
 }
 
 function show_notes() {
-  const { problem, notes } = project.listing;
-  learn_notices(project.listing);
+  const { problem, notes } = with_notices(project.listing);
   const lacking = unusable();
   const few = [...classes].filter(
     ([name, rows]) => rows.length < FEW && !project.settings.ignored.includes(name),

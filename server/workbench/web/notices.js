@@ -3,7 +3,7 @@
 // The notes, warnings and errors of the commands, in the words of this page. It reacts to their
 // kinds, and names a control where a terminal names an option (docs/reference/events.md).
 import { make } from "./asking.js";
-import { earlier_notices } from "./earlier_notices.js";
+import { placed_notices } from "./earlier_notices.js";
 import { capitalised, without_paths } from "./project.js";
 
 const SPECIMENS = { name: "Specimens", selector: "#specimen-choices" };
@@ -28,16 +28,26 @@ const CONTROLS = new Map([
   ["columns", CLASSES],
 ]);
 
-const known = new Map(); // by their texts
-
-// Every record of a command passes here before its texts are shown.
-export function learn_notices(record) {
-  for (const notice of record?.notices ?? earlier_notices(record ?? {}))
-    known.set(notice.text, notice);
+// A text of a record, with its data. Wherever a string is needed, it is that text.
+export function message_of(text, notice) {
+  return { ...notice, toString: () => text };
 }
 
-export const settings_of = (text) => known.get(text)?.settings ?? [];
-export const kind_of = (text) => known.get(text)?.kind ?? "";
+// The record of a command, in which each text that has a notice is such a message.
+export function with_notices(record) {
+  if (!record) return record;
+  const made = { ...record };
+  for (const key of ["notes", "warnings", "skipped", "left_out", "verdict"])
+    made[key] &&= structuredClone(made[key]);
+  for (const notice of placed_notices(made)) {
+    const list = made[notice.in];
+    const entry = list?.[notice.index];
+    if (notice.index === undefined) made[notice.in] &&= message_of(list, notice);
+    else if (typeof entry === "string") list[notice.index] = message_of(entry, notice);
+    else if (entry) entry.reason = message_of(entry.reason, notice);
+  }
+  return made;
+}
 
 const OPTION = /(?<=^|\s)--([a-z][a-z-]*)/g;
 const is_for_terminal = (clause) =>
@@ -60,10 +70,7 @@ function notice_in(text) {
 
 // Its `text` without a full stop, and the `control` that is its remedy, if this page has one.
 function worded(message) {
-  const given = known.get(message);
-  const { statement, remedy, settings } = given?.settings
-    ? given
-    : notice_in(given?.statement ?? message);
+  const { statement, remedy, settings } = message.settings ? message : notice_in(String(message));
   const control = settings.map(({ option }) => CONTROLS.get(option)).find((one) => one);
   const text = remedy && !settings.length ? `${statement}; ${remedy}` : statement;
   return { text: capitalised(without_paths(text)), control };

@@ -3,7 +3,7 @@
 // What the server knows of the project. Views change it here, and listen for changes.
 import { is_in_laboratory } from "./access.js";
 import { get_json, say_problem, token } from "./asking.js";
-import { kind_of, learn_notices } from "./notices.js";
+import { with_notices } from "./notices.js";
 
 // As GET /v1/project answers; also `listing`, its images `by_name`, and the chosen `model`.
 export const project = { listing: null, by_name: new Map(), model: null };
@@ -230,9 +230,9 @@ export async function choose_model(number = Number(remembered("model"))) {
   const model = await get_json(`v1/models/${made.number}`);
   if (Number(remembered("model")) !== made.number) return;
   // Classes without a tick, and images that the user has left out or not painted, are no faults.
-  learn_notices(model);
+  const { skipped = [] } = with_notices(model);
   const intended = made.settings.own ? ["other_class", "no_labels"] : ["other_class"];
-  const is_fault = ({ reason }) => !intended.includes(kind_of(reason));
+  const is_fault = (_, i) => !intended.includes(skipped[i].reason.kind);
   project.model = {
     ...{ choices: [], copies: [], notes: [] }, // a colleague's file has none
     ...model,

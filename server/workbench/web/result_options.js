@@ -2,7 +2,7 @@
 //
 // The scale and the other options with which a model is applied, on the left of the last view.
 import { $, make } from "./asking.js";
-import { for_page, kind_of, settings_of } from "./notices.js";
+import { for_page } from "./notices.js";
 import { name_of_model, project } from "./project.js";
 import { ask_for_scale } from "./scaling.js";
 import { show_control } from "./views.js";
@@ -36,12 +36,12 @@ function fill_advanced({ reading, tile, compute_all = false }) {
 // A message of a prediction, and a button if one of these fields is its remedy.
 export function with_remedy(message) {
   const { text } = for_page(message);
-  if (kind_of(message) === "overruled_pixel_size")
+  if (message.kind === "overruled_pixel_size")
     return [
       `${text} To use the size that a file states, empty the scale on the left and repeat. For ` +
         "the project's own images, choose that under Images, Set scale.",
     ];
-  const { option, value } = settings_of(message).find((one) => $(`new-${one.option}`)) ?? {};
+  const { option, value } = message.settings?.find((one) => $(`new-${one.option}`)) ?? {};
   if (!option || (option === "tile" && !takes_tile())) return [text];
   const lead = () => {
     show_control(`#new-${option}`);

@@ -3,7 +3,7 @@
 // Starts the one task that runs at a time, and shows its progress, its output and how it has ended.
 import { $, get_json, make, pause, say_problem } from "./asking.js";
 import { curves_of } from "./curves.js";
-import { for_study, learn_notices, sentence } from "./notices.js";
+import { for_study, message_of, sentence, with_notices } from "./notices.js";
 import { attempt, on, project, saved, send, tell, text_of_error } from "./project.js";
 import { TASK_NAMES as NAMES, time_left } from "./queue.js";
 import { with_remedy } from "./result_options.js";
@@ -93,13 +93,12 @@ function show_progress() {
 }
 
 function state_line() {
-  learn_notices(task);
+  const { problem } = with_notices(task);
   const name = NAMES[task.kind];
   if (task.state === "failed" && task.kind === "classify" && task.left_out) {
     const { image, reason, notice } = task.left_out;
-    learn_notices({ notices: [{ ...notice, text: reason }] });
-    const failure = `${name} has failed: ${sentence(task.problem)}. ${image}: `;
-    return make("p", { class: "bad" }, failure, ...with_remedy(reason));
+    const failure = `${name} has failed: ${sentence(problem)}. ${image}: `;
+    return make("p", { class: "bad" }, failure, ...with_remedy(message_of(reason, notice)));
   }
   if (task.state === "stopped" && task.kind === "classify") {
     const resume = () => attempt(() => start_task({ do: task.kind, resume: task.number }));
@@ -108,7 +107,7 @@ function state_line() {
   if (task.state === "failed" && task.kind === "study")
     return make("p", { class: "bad" }, `${name} has failed: ${for_study(task.problem)}`);
   if (task.state === "failed")
-    return make("p", { class: "bad" }, `${name} has failed: ${sentence(task.problem)}`);
+    return make("p", { class: "bad" }, `${name} has failed: ${sentence(problem)}`);
   if (task.state === "stopped") {
     const why = task.problem ? `, because ${task.problem}` : "";
     return make(

@@ -3,7 +3,7 @@
 // A verdict on the page: the figure with its interval, then each cause of doubt once, with a button
 // if the page can cure it. All else is one click away.
 import { make } from "./asking.js";
-import { for_page, kind_of, learn_notices } from "./notices.js";
+import { for_page, with_notices } from "./notices.js";
 import { SMALL_SAMPLE, has_small_sample } from "./own_labels.js";
 import { change_settings, project } from "./project.js";
 import { show_control, show_view } from "./views.js";
@@ -133,13 +133,13 @@ function causes_of({ verdict, warnings = [], notes = [] }, actions) {
     return [for_page(told).text, actions && cure_of(warning, actions)];
   });
   const kinds = verdict.warnings.flatMap(({ kind, also = [] }) => [kind, ...also]);
-  const is_about_scale = (text) => kind_of(text) === "mixed_scales";
+  const is_about_scale = ({ kind }) => kind === "mixed_scales";
   const of_scale = kinds.includes("pixel_size") ? [] : notes.filter(is_about_scale);
-  const of_time = notes.filter((text) => kind_of(text) === "full_resolution");
+  const of_time = notes.filter(({ kind }) => kind === "full_resolution");
   for (const message of [...warnings, ...of_scale, ...of_time]) {
     const { text, selector } = for_page(message);
     let cure = selector && cure_at("Change that", selector);
-    if (kind_of(message) === "copies_in_two_classes") cure = ["Show the copies", actions?.copies];
+    if (message.kind === "copies_in_two_classes") cure = ["Show the copies", actions?.copies];
     causes.push([text, actions && cure]);
   }
   if (verdict.depends_on_specimens)
@@ -176,9 +176,9 @@ function causes_of({ verdict, warnings = [], notes = [] }, actions) {
 
 // Fills `box` for a model or a test. The `actions` are open(name), colour_by(column), sample() and
 // copies(), with the model's `recipe`;  `asides` are further sentences.
-export function show_verdict(box, found, actions = null, asides = []) {
+export function show_verdict(box, record, actions = null, asides = []) {
+  const found = with_notices(record);
   const { verdict, notes = [] } = found;
-  learn_notices(found);
   box.dataset.grade = verdict?.grade ?? "unknown";
   if (!verdict)
     return box.replaceChildren(make("p", {}, "This file does not say how good it is. Test it."));

@@ -35,5 +35,7 @@ TEST_CASE("a notice keeps its data in an error, in a list of texts and in an eve
   const Transcript told(Transcript::Mode::holds_back);
   tell_notes(texts, notices);
   CHECK(told.texts(Event::Kind::note) == texts);
-  CHECK(told.notices().by_text() == std::map<std::string, Notice>{{texts[0], dark_image()}});
+  Json listed = to_json(dark_image());
+  listed.update({{"text", texts[0]}, {"in", "notes"}, {"index", 0}});
+  CHECK(messages_json(told, "skipped")["notices"] == Json::array({listed}));
 }

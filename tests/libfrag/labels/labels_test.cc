@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "libfrag/base/notice.h"
 #include "libfrag/dataset/recipe/path_rule.h"
 #include "tests/support/support.h"
 
@@ -64,7 +65,7 @@ TEST_CASE("an image outside class folders is left out with the reason") {
   const SourceScan scan = scan_sources(dir.path(), {});
   CHECK(sources_of(scan) == Lines{"a/1.png a - -"});
   CHECK(left_out_of(scan) == Lines{"loose.png no_match"});
-  CHECK(scan.left_out[0].text == "it is not in a class folder");
+  CHECK(scan.left_out[0].why.text() == "it is not in a class folder");
 }
 
 TEST_CASE("files that are not images are passed over with the reason") {
@@ -101,9 +102,10 @@ TEST_CASE("files in formats that cannot be read are counted in one note") {
   write_text(dir / "b/notes.pdf", "%PDF-1.7");
   const std::string first =
       "b/notes.pdf: not an image that frag reads: a PDF file; save it as PNG or TIFF";
-  CHECK(scan_sources(dir.path(), {}).notes == Lines{"1 file is ignored: " + first});
+  CHECK(texts_of(scan_sources(dir.path(), {}).notes) == Lines{"1 file is ignored: " + first});
   write_text(dir / "b/scan.gz", "\x1f\x8b");
-  CHECK(scan_sources(dir.path(), {}).notes == Lines{"2 files are ignored; the first is " + first});
+  CHECK(texts_of(scan_sources(dir.path(), {}).notes) ==
+        Lines{"2 files are ignored; the first is " + first});
 }
 
 TEST_CASE("the parts of a whole slide or a dataset are neither images nor in a note") {
@@ -163,7 +165,7 @@ TEST_CASE("a single class and folders without images give notes") {
   CHECK(scan_sources(dir / "smears", {}).notes.empty());
   std::filesystem::create_directory(dir / "smears" / "none");
   write_files(dir, {"smears/texts/a.txt"});
-  CHECK(scan_sources(dir / "smears", {}).notes ==
+  CHECK(texts_of(scan_sources(dir / "smears", {}).notes) ==
         Lines{"there is no image in the folders none/, texts/; they are not classes"});
 }
 
@@ -217,7 +219,7 @@ TEST_CASE("a table decides which files are sources; missing and unlisted ones ar
   CHECK(scan.files[2].page == 0);
   CHECK(scan.files[2].path == dir / "deep/b.tif");
   CHECK(left_out_of(scan) == Lines{"extra.png unlisted", "gone.png missing", "z.png unlisted"});
-  CHECK(scan.left_out[1].text == "labels.csv:5 lists it, but the file does not exist");
+  CHECK(scan.left_out[1].why.text() == "labels.csv:5 lists it, but the file does not exist");
 }
 
 TEST_CASE("the path gives the group if the table does not") {
@@ -259,7 +261,7 @@ TEST_CASE("masks are not sources, and a source without a mask is left out") {
   CHECK(sources_of(scan) == Lines{"s/a.png - - -"});
   CHECK(scan.files[0].labels == dir / sidecar_name(pattern, "s/a.png"));
   CHECK(left_out_of(scan) == Lines{"s/b.png no_labels"});
-  CHECK(scan.left_out[0].text.find(sidecar_name(pattern, "s/b.png")) != std::string::npos);
+  CHECK(scan.left_out[0].why.text().find(sidecar_name(pattern, "s/b.png")) != std::string::npos);
 }
 
 TEST_CASE("two sources with one mask are refused and named") {
@@ -336,7 +338,7 @@ TEST_CASE("all links are followed on request, each folder once, and loops never"
   const SourceScan scan = scan_sources(dir / "images", {}, {.all_links = true});
   CHECK(sources_of(scan) ==
         Lines{"sol/2.png sol - -", "sol/a/day/1.png sol - -", "sol/a/next/3.png sol - -"});
-  CHECK_THAT(scan.notes.back(), Catch::Contains("4 files are ignored"));
+  CHECK_THAT(scan.notes.back().text(), Catch::Contains("4 files are ignored"));
 }
 
 TEST_CASE("a refusal names files of arrays and archives") {

@@ -194,8 +194,10 @@ void require_two_classes_in(const Survey& survey, const LabelRule& rule) {
   if (rule.within_sources() || rule.from == LabelsFrom::set) return;
   std::set<std::string> classes;
   for (const LabelledFile& file : survey.scan.files) classes.insert(file.class_name);
-  std::vector<std::string> hints = survey.scan.notes;
-  erase_notes(hints, survey.scan.notices, "one_class");
+  std::vector<std::string> hints;
+  for (const Notice& note : survey.scan.notes) {
+    if (note.kind != "one_class") hints.push_back(note.text());
+  }
   if (std::string note = note_on_unlisted(survey.scan); !note.empty())
     hints.push_back(std::move(note));
   require_two_classes({classes.begin(), classes.end()}, rule, hints);

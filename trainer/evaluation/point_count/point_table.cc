@@ -69,8 +69,8 @@ class PointTableReader {
     named_.points[i].named = class_in(cell, row.line);
   }
 
-  NamedPoints finish(std::vector<std::string> notes) && {
-    named_.notes = std::move(notes);
+  NamedPoints finish(const std::vector<std::string>& notes) && {
+    named_.notes.assign(notes.begin(), notes.end());
     named_.points.resize(counted_);
     const auto unclear = static_cast<std::size_t>(
         std::ranges::count_if(named_.points, [](const CountedPoint& one) { return !one.named; }));
@@ -79,15 +79,14 @@ class PointTableReader {
                                        join(record_.classes, ", ") + " into the column class");
     }
     if (counted_ < is_listed_.size()) {
-      named_.notes.push_back(
-          named_.notices.add({"unfinished_count",
-                              "only the first " + format_count(counted_) + " of " +
-                                  count_of(is_listed_.size(), "point") + " are named",
-                              {},
-                              {{"named", counted_}, {"points", is_listed_.size()}}}));
+      named_.notes.push_back(Notice{"unfinished_count",
+                                    "only the first " + format_count(counted_) + " of " +
+                                        count_of(is_listed_.size(), "point") + " are named",
+                                    {},
+                                    {{"named", counted_}, {"points", is_listed_.size()}}});
     }
     if (unclear > 0) {
-      named_.notes.push_back(
+      named_.notes.emplace_back(
           count_of(unclear, "point") + " among them " + (unclear == 1 ? "is" : "are") +
           " skipped or unclear, so each interval is wide enough for any class there");
     }
@@ -147,9 +146,9 @@ std::string point_table(const PointRecord& record) {
 NamedPoints read_point_table(std::string_view bytes, const std::string& name,
                              const PointRecord& record) {
   PointTableReader reader(name, record);
-  std::vector<std::string> notes =
+  const std::vector<std::string> notes =
       read_table(bytes, name, {rate_point_header}, [&](const CsvRow& row) { reader.take(row); });
-  return std::move(reader).finish(std::move(notes));
+  return std::move(reader).finish(notes);
 }
 
 }  // namespace frag::trainer

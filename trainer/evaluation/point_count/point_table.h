@@ -23,8 +23,7 @@ struct NamedPoints {
   // Up to the last one that is named. Their order is random, so a person may stop at any of them.
   std::vector<CountedPoint> points;
   std::vector<std::string> classes;  // those of the record, then kOtherClass if it is used
-  std::vector<std::string> notes;
-  Notices notices{};  // of these
+  std::vector<Notice> notes;
 };
 
 // In any format of read_table(), with its rows in any order. Errc::bad_input with `name` and the

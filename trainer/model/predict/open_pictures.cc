@@ -269,7 +269,7 @@ std::unique_ptr<PictureSource> open_table(const fs::path& folder, const PictureR
     if (one.reason == LeftOutFor::unlisted) {
       ignored.emplace_back(one.name, "the table has no row for it");
     } else {
-      files.emplace_back(one.name, folder / one.name, one.text);
+      files.emplace_back(one.name, folder / one.name, one.why.text());
     }
   }
   for (const PassedOver& one : scan.passed) {

@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/notice.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/export/pack.h"
 #include "tests/support/support.h"
@@ -43,8 +44,8 @@ TEST_CASE("a plan gives the reasons why a cut would leave images out") {
   test::write_png(folder / "small.png", test::noise_image(30, 31, 1, 1));
   const auto reasons = [&options] {
     std::map<std::string, std::string> planned, cutting;
-    for (const SkippedImage& image : plan_folder(options.images, options.recipe).skipped)
-      planned[image.name] = image.reason;
+    for (const UnusedImage& image : plan_folder(options.images, options.recipe).skipped)
+      planned[image.name] = image.reason.text();
     for (const SkippedImage& image : cut(options).skipped) cutting[image.name] = image.reason;
     CHECK(planned == cutting);
     return planned;
@@ -81,7 +82,7 @@ TEST_CASE("a plan notes damaged pixels among the images that it decodes") {
   test::write_text(dir / "class0/0.png", png.substr(0, png.size() / 2));
   Recipe recipe = test::small_recipe();
   recipe.split = "train";
-  const std::vector<std::string> notes = plan_folder(dir.path(), recipe).notes;
+  const std::vector<std::string> notes = texts_of(plan_folder(dir.path(), recipe).notes);
   REQUIRE(notes.size() == 1);
   CHECK_THAT(notes[0], Catch::StartsWith("frag cut would leave out class0/0.png: "));
 }

@@ -4,6 +4,7 @@
 #include <catch2/catch.hpp>
 #include <cstring>
 
+#include "libfrag/base/notice.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/encode.h"
 #include "libfrag/ingest/cut/cut.h"
@@ -65,7 +66,8 @@ TEST_CASE("classes at different magnifications are named, unless they are scaled
   write_text(dir / "images/well/1.tif", tiff_at_scale("0.5"));
   const auto names_classes = Catch::Contains(R"(class "ill" has 0.25 and class "well" 0.5)");
   CHECK_THAT(notes_of_cut(dir, upright_tiles()), names_classes);
-  CHECK_THAT(join(plan_folder(dir / "images", upright_tiles()).notes, "\n"), names_classes);
+  CHECK_THAT(join(texts_of(plan_folder(dir / "images", upright_tiles()).notes), "\n"),
+             names_classes);
   CHECK(notes_of_cut(dir, upright_tiles("micrometres_per_pixel = 0.5")).empty());
   write_text(dir / "images/ill/2.tif", tiff_at_scale("0.5"));
   CHECK_THAT(notes_of_cut(dir, upright_tiles()),

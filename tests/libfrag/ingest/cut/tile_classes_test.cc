@@ -8,6 +8,7 @@
 #include <catch2/catch.hpp>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/notice.h"
 #include "libfrag/base/text.h"
 #include "libfrag/ingest/cut/label_notes.h"
 #include "libfrag/labels/masks/palette_swap.h"
@@ -52,7 +53,7 @@ class LabelledStack {
     entry.labels = dir_ / "a.x";
     const Examination found =
         examine({&entry, 1}, {.recipe = recipe, .angles = angles, .decoder = decoder});
-    said = join(notes_on_labels(found), "; ") + join(found.problems, "; ");
+    said = join(notes_on_labels(found), "; ") + join(texts_of(found.problems), "; ");
     std::vector<std::string> pages;
     for (const ExaminedSource& source : found.sources) {
       std::string letters(8, '.');

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "libfrag/base/notice.h"
 #include "libfrag/base/random.h"
 #include "libfrag/base/text.h"
 #include "libfrag/labels/image_table.h"
@@ -33,7 +34,7 @@ std::string summary_of(const LabelTable& table) {
 }
 
 bool has_note(const LabelTable& table, const std::string& part) {
-  return join(table.notes, "\n").find(part) != std::string::npos;
+  return join(texts_of(table.notes), "\n").find(part) != std::string::npos;
 }
 
 LabelTable table_with_classes(const std::string& cells, const LabelRule& rule = {}) {
