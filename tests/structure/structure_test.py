@@ -35,6 +35,10 @@ MAY_NAME_STREAMS = (
     "libfrag/base/file.cc",  # opens standard output for a program
     "trainer/distributed/boinc/absent_library.cc",  # a signal handler, which can only call write()
 )
+AUTO_ORDER = "plan prepare heads encoder task pixels images labelling automatic.h automatic.cc".split()
+OF_A_TASK = re.compile(r"/(pixels|images)/|/map_\w+\.\w+$|pixel_method|predict_pixels|model/classifier")
+ASKS = re.compile(r'[!=]= (trainer::)?Target::|[!=]= "pixel"|classifies_pixels\(')
+MOST_ASKING = 10
 # Third-party libraries, by their names in CMake, and the headers of each.
 LIBRARIES = {
     "${TORCH_LIBRARIES}": r"(ATen|c10|torch)/",
@@ -256,6 +260,23 @@ def check_printing(sources):
     ]
 
 
+def check_auto(sources):
+    """A folder of `auto` includes only earlier ones, and few files ask which task they have."""
+    problems, asking = [], []
+    for path, lines in sources.items():
+        parts = path.split("/")
+        for number, _, name in includes_of(lines) if path.startswith("trainer/auto/") else ():
+            if not name.startswith("trainer/auto/"):
+                continue
+            if AUTO_ORDER.index(name.split("/")[2]) > AUTO_ORDER.index(parts[2]):
+                problems.append(f"{path}:{number}: includes {name}, which comes later in auto")
+        if parts[0] == "trainer" and not OF_A_TASK.search(path):
+            asking += [f"{path}:{n}" for n, line in enumerate(lines, 1) if ASKS.search(line)][:1]
+    if len(asking) > MOST_ASKING:
+        problems += [f"{place}: asks for the task; see data/settings/target.h" for place in asking]
+    return problems
+
+
 def check(root):
     """Returns every problem as "file:line: what"."""
     modules, sources = read_modules(root), read_sources(root)
@@ -279,7 +300,7 @@ def check(root):
     problems += check_cycles(edges, is_split_unit)
     problems += check_cycles(headers, lambda cycle: False)
     problems += check_openings(sources)
-    return problems + check_named_files(sources) + check_printing(sources)
+    return problems + check_named_files(sources) + check_printing(sources) + check_auto(sources)
 
 
 def check_planted_faults():

@@ -145,7 +145,7 @@ std::vector<float> spread_colours(const std::vector<float>& weights, std::size_t
 
 // Whether the weights are only the encoder of the card's network.
 bool is_encoder_for(const Pretrained& pretrained, const ModelCard& card) {
-  return card.shrink > 0 && !pretrained.maps_pixels();
+  return card.shrink > 0 && pretrained.target() != card.target;
 }
 
 void adopt_own(Pretrained& pretrained) {
@@ -253,7 +253,7 @@ std::string model_of(const Pretrained& pretrained, const std::optional<std::stri
 
 std::int64_t input_of(const Pretrained& pretrained, const std::string& model) {
   const ModelInfo& info = model_info(model);
-  const bool fits = pretrained.maps_pixels() == task_of(info.target).has_maps;
+  const bool fits = pretrained.target() == info.target;
   return pretrained.input > 0 && fits ? pretrained.input : info.input;
 }
 

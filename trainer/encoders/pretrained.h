@@ -31,7 +31,7 @@ struct Pretrained {
   std::optional<TransformerShape> transformer = {};
   std::string hub_name = {};  // OWNER/NAME, if they are from the hub
 
-  bool maps_pixels() const { return card && card->shrink > 0; }
+  Target target() const { return card ? card->target : Target::item; }
   // Whether their last layer serves for the classes and depths of that card.
   bool has_head_for(const ModelCard& other) const;
 

@@ -131,7 +131,8 @@ Network begin_with(const Pretrained& pretrained, ModelCard card, std::uint64_t s
   }
   if (pretrained.card && pretrained.card->pads && !card.pads)
     tell_note(pretrained.name + " has learned from padded images; set pad to continue so");
-  if (pretrained.maps_pixels() && pretrained.card->shrink != card.shrink)
+  if (pretrained.card && pretrained.target() == card.target &&
+      pretrained.card->shrink != card.shrink)
     tell_note(pretrained.name + " has learned with a shrink of " +
               std::to_string(pretrained.card->shrink) + "; set that to continue so");
   const std::size_t classes = card.classes.size();

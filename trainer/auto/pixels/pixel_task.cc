@@ -26,7 +26,7 @@ void check_options_for_pixels(const AutoRequest& request, const std::optional<Pr
     throw Error(
         Errc::usage,
         "--model names the encoder; leave it out, since auto trains the model unet by itself");
-  if (named && named->maps_pixels() && is_part_of(request.model, request.encoder.from))
+  if (named && is_unet(*named) && is_part_of(request.model, request.encoder.from))
     throw Error(Errc::usage,
                 "the new model would replace the weights of --from before its network reads them; "
                 "name another folder with -o, or give --warm-start instead of --from");
@@ -114,8 +114,7 @@ class TaskOfPixels final : public LearningTask {
   }
 
   std::unique_ptr<Encoder> encoder_for_pixels() {
-    if (named_ && named_->maps_pixels() && !request_.frozen)
-      named_.reset();  // it is for the network
+    if (named_ && is_unet(*named_) && !request_.frozen) named_.reset();  // it is for the network
     const bool has_many_channels =
         natural_channels(catalog_) > 3 && (!named_ || named_->mean.size() <= 3);
     if (request_.from_scratch || (has_many_channels && stage_)) {

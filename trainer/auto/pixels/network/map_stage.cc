@@ -103,7 +103,7 @@ void tell_test(const Trial& trial, const std::vector<std::string>& by_classifier
 }  // namespace
 
 bool can_begin_unet(const Pretrained& weights) {
-  if (weights.card) return weights.maps_pixels() || weights.card->model == models::kEncoderOfUnet;
+  if (weights.card) return is_unet(weights) || weights.card->model == models::kEncoderOfUnet;
   return model_of_timm(weights.architecture) == models::kEncoderOfUnet;
 }
 
@@ -196,7 +196,7 @@ const char* MapStage::obstacle_to(const TestedNetwork& earlier, const ModelCard&
   hold_back();
   if (held_.empty()) return "the earlier network has learned from all images that could test it";
   measure_regions();
-  const bool is_scale_given = task_.named != nullptr && task_.named->maps_pixels();
+  const bool is_scale_given = task_.named != nullptr && is_unet(*task_.named);
   if (scale_.shrink < card.shrink && !is_scale_given)
     return "the labels now need a higher resolution than the earlier network has";
   return nullptr;
@@ -206,7 +206,7 @@ bool MapStage::choose_start() {
   const auto begin_with = [&](const Pretrained& weights, const std::string& from) {
     from_ = place_for_job(from);
     seen_ = weights.seen();
-    if (weights.maps_pixels()) scale_ = {weights.card.value().shrink, weights.card.value().input};
+    if (is_unet(weights)) scale_ = {weights.card.value().shrink, weights.card.value().input};
   };
   if (task_.named != nullptr && can_begin_unet(*task_.named)) {
     begin_with(*task_.named, task_.from);
@@ -344,7 +344,7 @@ bool MapStage::follows(PixelsLearned& learned, LearnAgain learn_again) {
   const Verdict& verdict = learned.test.verdict;
   const std::optional<Rating> iou = score_of(verdict);
   const bool is_asked_for =
-      task_.has_time || tested_ || (task_.named != nullptr && task_.named->maps_pixels());
+      task_.has_time || tested_ || (task_.named != nullptr && is_unet(*task_.named));
   if (is_asked_for || !iou || iou->value < kIouOfEasyMaps || verdict.warns_of("sampled"))
     return true;
   return decline_network(

@@ -34,6 +34,9 @@ struct MapTask {
   Grid* grid = nullptr;  // null: it trains here
 };
 
+inline bool is_unet(const Pretrained& weights) {
+  return weights.target() == Target::pixel;
+}
 // Whether they are those of a ResNet-18, or of such a network.
 bool can_begin_unet(const Pretrained& weights);
 
