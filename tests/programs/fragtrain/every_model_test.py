@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 """Every kind of model goes through every command that takes a model, and through Python.
 
-every_model_test.py [KIND...]   default: all of KINDS
+every_model_test.py [KIND...]   default: all of KINDS and OF_PIXELS
 
 The refusals are those of docs/reference/model-card.md. Images and encoder are the small ones that
-0.3.0 stored.
+0.3.0 stored, and drawn phases for the models of pixels.
 """
 
 import csv
@@ -19,6 +19,7 @@ from xml.etree import ElementTree
 
 import numpy as np
 from html_page import check, parse
+from phases import VALUES, write_phases
 from site_jobs import run_study
 
 import libfrag
@@ -26,6 +27,7 @@ from programs import BIN, program
 
 STORED = Path(os.environ["FRAG_SOURCE_DIR"], "tests/compatibility/0.3.0/stored.tar.xz")
 ENCODER = "--from", "encoder"
+NAMED = "--independent", *VALUES.split()
 PATIENTS = r"(p\d+)-"
 
 
@@ -69,6 +71,12 @@ KINDS = {
     "scratch": auto("gels", "--from-scratch", "--minutes", 0.1, "--angles", 0),
     "sites-exchange": sites("exchange/study.toml"),
     "sites-rounds": sites("rounds/study.toml"),
+}
+OF_PIXELS = {
+    "pixels": lambda model: fragtrain("auto", "phases", "-o", model, *ENCODER, "--frozen", *NAMED),
+    "unet": lambda model: fragtrain(
+        "auto", "phases", "-o", model, "--from-scratch", "--minutes", 0.5, *NAMED
+    ),
 }
 WITH_VIEWS = {"views", "attention", "groups", "sites-exchange"}
 WITHOUT_VERDICT = {"fit", "job", "probe"}
@@ -232,9 +240,50 @@ def check_kind(kind):
     print(f"{kind}: every command takes it", flush=True)
 
 
+def mapped(model, *options):
+    said = json.loads(fragtrain("predict", model, "unseen/images", "--json", *options))
+    return np.array([one["shares"]["rough"] for one in said["images"]])
+
+
+def check_kind_of_pixels(kind):
+    OF_PIXELS[kind](kind)
+    is_network = kind == "unet"
+    assert (card_of(kind)["model"] == "unet") == is_network
+    shares = mapped(kind, "--map", f"{kind}.maps", "--geojson", f"{kind}.outlines")
+    for folder, pattern in ("maps", "*.labels.png"), ("outlines", "*.geojson"):
+        assert len(list(Path(f"{kind}.{folder}").glob(pattern))) == len(shares) == 3
+    with warnings.catch_warnings(action="ignore"):
+        in_python = [one.shares["rough"] for one in libfrag.predict(kind, "unseen/images")]
+    assert np.allclose(in_python, shares, atol=1e-3)
+    for option in ("--fragments", "tiles.csv"), ("--angles", 45), ("--tile", 16):
+        assert option[0] in fragtrain("predict", kind, "unseen/images", *option, status=2)
+    fragtrain("predict", kind, "unseen/images", "--views", 2, status=0 if is_network else 2)
+
+    said = json.loads(fragtrain("eval", kind, "unseen", "--json", "--predictions", "eval.csv"))
+    assert np.allclose([float(row["share_rough"]) for row in table("eval.csv")], shares, atol=1e-3)
+    assert "--count" in fragtrain("eval", kind, "unseen", "--count", 5, status=2)
+    fragtrain("report", kind, "unseen", "-o", "page.html")
+    words = page_of("page.html")
+    assert f"{said['verdict']['mean_iou']:.3f}" in words and "Methods" in words, words
+    assert "--figures" in fragtrain("report", kind, "-o", "page.html", "--figures", "f", status=2)
+    record = json.loads(Path(kind, "auto.json").read_text())
+    assert card_of(kind)["verdict"]["mean_iou"] == record["verdict"]["mean_iou"]
+
+    for form in "onnx", "torchscript", "portable", "safetensors":
+        status = 3 if form in ("onnx", "torchscript") and not is_network else 0
+        program("fragtrain", "export", kind, "--to", form, "-o", f"exported.{form}", status=status)
+    assert (mapped("exported.safetensors") == shares).all()
+    again = "auto", "phases", "--from", kind, "--minutes", 0.5, "--dry-run", *NAMED
+    said = fragtrain(*again, "-o", f"{kind}.again", status=0 if is_network else 2)
+    assert (f"begins with {kind}" if is_network else "pixel") in said, said
+    print(f"{kind}: every command takes it, or says why not", flush=True)
+
+
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
     os.environ.update(XDG_CACHE_HOME=work, PATH=BIN + os.pathsep + os.environ["PATH"])
     shutil.unpack_archive(STORED)
-    for one_kind in sys.argv[1:] or KINDS:
-        check_kind(one_kind)
+    write_phases("phases", range(6))
+    write_phases("unseen", range(10, 13))
+    for one_kind in sys.argv[1:] or [*KINDS, *OF_PIXELS]:
+        (check_kind if one_kind in KINDS else check_kind_of_pixels)(one_kind)
