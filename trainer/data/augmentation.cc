@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstdio>
 #include <limits>
+#include <numeric>
 #include <utility>
 
 #include "libfrag/base/error.h"
@@ -27,7 +28,10 @@ enum class Purpose : std::uint64_t {
   erase,
   shift,
   angle,
-  stain
+  stain,
+  contrast,
+  defocus,
+  grain
 };
 
 SplitMix64 stream_for(std::uint64_t seed, Purpose purpose) {
@@ -39,13 +43,15 @@ struct Strength {
   double Augmentation::*value;
   double usual, most;
 };
-constexpr std::array<Strength, 7> kStrengths{{{"light", &Augmentation::light, 0.2, 1},
+constexpr std::array<Strength, 9> kStrengths{{{"light", &Augmentation::light, 0.2, 1},
                                               {"blur", &Augmentation::blur, 1, 100},
                                               {"noise", &Augmentation::noise, 0.05, 1},
                                               {"colour", &Augmentation::colour, 0.2, 1},
                                               {"erase", &Augmentation::erase, 0.25, 1},
                                               {"shift", &Augmentation::shift, 2, 100},
-                                              {"stain", &Augmentation::stain, 0.15, 1}}};
+                                              {"stain", &Augmentation::stain, 0.15, 1},
+                                              {"contrast", &Augmentation::contrast, 0.7, 2},
+                                              {"degrade", &Augmentation::degrade, 1, 10}}};
 
 struct Switch {
   const char* word;
@@ -61,8 +67,8 @@ constexpr std::array<Switch, 4> kSwitches{{{"mirror", &Augmentation::mirror},
       Errc::usage,
       "--augment " + std::string(text) + ": " + why +
           "; use none, or a comma-separated list of mirror, alternate, turns, rotate, shift, "
-          "light, blur, noise, colour, stain and erase, optionally with a strength, as in "
-          "light:0.3");
+          "light, contrast, blur, noise, degrade, colour, stain and erase, optionally with a "
+          "strength, as in light:0.3");
 }
 
 double strength_of(const Strength& strength, const std::string& number, std::string_view text) {
@@ -138,12 +144,12 @@ Sample rounded(double value) {
   return static_cast<Sample>(std::clamp(value + 0.5, 0.0, kMost));
 }
 
-void change_light(Image& pixels, double strength, const LevelRange& range, SplitMix64 stream) {
-  const double contrast = 1 + strength * (2 * stream.uniform() - 1);
-  const double shift = strength * (range.width / 2) * (2 * stream.uniform() - 1);
-  const auto changed = [&](double value) {
-    return (value - range.centre) * contrast + range.centre + shift;
-  };
+double drawn_normal(SplitMix64& stream) {
+  return normal_quantiles()[stream.below(normal_quantiles().size())];
+}
+
+template <class Change>
+void change_levels(Image& pixels, const Change& changed) {
   const std::int64_t samples = pixels.width() * pixels.channels();
   if (pixels.bits() == 16) {
     for (std::int64_t y = 0; y < pixels.height(); ++y) {
@@ -159,6 +165,33 @@ void change_light(Image& pixels, double strength, const LevelRange& range, Split
     std::uint8_t* row = pixels.row(y);
     for (std::int64_t i = 0; i < samples; ++i) row[i] = table[row[i]];
   }
+}
+
+void change_light(Image& pixels, double strength, const LevelRange& range, SplitMix64 stream) {
+  const double contrast = 1 + strength * (2 * stream.uniform() - 1);
+  const double shift = strength * (range.width / 2) * (2 * stream.uniform() - 1);
+  change_levels(pixels, [&](double value) {
+    return (value - range.centre) * contrast + range.centre + shift;
+  });
+}
+
+// Levels of 16 bits are counts of a camera, which the exposure multiplies. Those of 8 bits were
+// spread by an operator, who keeps the usual level of the specimen within the range.
+void change_contrast(Image& pixels, double strength, SplitMix64 stream) {
+  constexpr double kOfGamma = 0.4, kOfBrightness = 40;  // deviations, per unit of the strength
+  const double factor = std::exp(strength * drawn_normal(stream));
+  if (pixels.bits() == 16)
+    return change_levels(pixels, [&](double value) { return factor * value; });
+  const double gamma = std::exp(kOfGamma * strength * drawn_normal(stream));
+  const double shift = kOfBrightness * strength * drawn_normal(stream);
+  const auto bent = [gamma](double value) { return 255 * std::pow(value / 255, gamma); };
+  const std::int64_t samples = pixels.width() * pixels.channels();
+  std::int64_t sum = 0;
+  for (std::int64_t y = 0; y < pixels.height(); ++y)
+    sum = std::accumulate(pixels.row(y), pixels.row(y) + samples, sum);
+  const double mean =
+      bent(static_cast<double>(sum) / static_cast<double>(samples * pixels.height()));
+  change_levels(pixels, [&](double value) { return (bent(value) - mean) * factor + mean + shift; });
 }
 
 template <class Sample>
@@ -205,9 +238,7 @@ void change_stain(Image& pixels, double strength, SplitMix64 stream) {
   // Deviations, as multiples of the strength.
   constexpr double kOfAll = 4.0 / 3, kOfMixing = 1.0 / 3, kOfOffset = 4.0 / 15;
   if (pixels.channels() != 3) return;
-  const auto normal = [&](double deviation) {
-    return strength * deviation * normal_quantiles()[stream.below(normal_quantiles().size())];
-  };
+  const auto normal = [&](double deviation) { return strength * deviation * drawn_normal(stream); };
   // Densities add up where levels multiply, so each pair of channels has a table of factors.
   const double of_all = std::exp(normal(kOfAll));
   std::array<std::array<std::array<float, 256>, 3>, 3> factors;
@@ -282,6 +313,15 @@ void change_together(Image& pixels, const Augmentation& augmentation, std::uint6
   if (augmentation.blur > 0) {
     pixels = gaussian_blur(pixels, augmentation.blur * stream_for(seed, Purpose::blur).uniform());
   }
+  constexpr std::uint64_t kDegradedOneIn = 4;
+  SplitMix64 defocus = stream_for(seed, Purpose::defocus),
+             grain = stream_for(own_seed, Purpose::grain);
+  if (augmentation.degrade > 0 && defocus.below(kDegradedOneIn) == 0)
+    pixels = gaussian_blur(pixels, 2 * augmentation.degrade * defocus.uniform());
+  if (augmentation.degrade > 0 && grain.below(kDegradedOneIn) == 0)
+    add_noise(pixels, augmentation.degrade / 10, range, grain);
+  if (augmentation.contrast > 0)
+    change_contrast(pixels, augmentation.contrast, stream_for(own_seed, Purpose::contrast));
   if (augmentation.light > 0)
     change_light(pixels, augmentation.light, range, stream_for(own_seed, Purpose::light));
   if (augmentation.noise > 0)

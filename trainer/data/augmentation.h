@@ -41,16 +41,24 @@ struct Augmentation {
   // Mirrors a fragment every second time that it trains, so that it is seen in both ways sooner
   // (Jordan 2024).
   bool alternate = false;
+  // Another setting of the detector: the logarithm of the contrast's factor has this deviation.
+  // Levels of 8 bits also change their gamma and their brightness.
+  double contrast = 0;
+  // A worse image: every fourth fragment is blurred by up to twice this many pixels, and every
+  // fourth gets noise of up to a tenth of this share of the range.
+  double degrade = 0;
 
   bool changes_pixels() const {
-    return light > 0 || blur > 0 || noise > 0 || colour > 0 || stain > 0 || erase > 0 || shift > 0;
+    return light > 0 || blur > 0 || noise > 0 || colour > 0 || stain > 0 || erase > 0 ||
+           shift > 0 || contrast > 0 || degrade > 0;
   }
   bool operator==(const Augmentation&) const = default;
 };
 
 // Parses comma-separated words, with an optional strength after a colon: "turns",
 // "mirror,light:0.3,noise", "none". Default strengths: light 0.2, blur 1, noise 0.05, colour 0.2,
-// stain 0.15, erase 0.25, shift 2. Throws Errc::usage that lists the words.
+// stain 0.15, erase 0.25, shift 2, contrast 0.7, degrade 1. Throws Errc::usage that lists the
+// words.
 Augmentation parse_augmentation(std::string_view text);
 
 // The inverse of parse_augmentation, with every strength stated; "none" if nothing is on.
@@ -71,8 +79,8 @@ std::uint8_t alternating_symmetry(std::uint64_t seed, std::uint64_t fragment, st
 // Moved to the right and down. The gap is filled with the mirror image of what borders on it.
 Image shifted(const Image& pixels, std::int64_t right, std::int64_t down);
 
-// Shifts, then applies colour, stain, blur, light and noise, as a stain and then a camera would;
-// erases last.
+// Shifts, then applies colour, stain, blur, degrade, contrast, light and noise, as a stain and then
+// a camera would; erases last.
 void change_pixels(Image& pixels, const Augmentation& augmentation, std::uint64_t seed);
 
 }  // namespace frag::trainer
