@@ -11,6 +11,7 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/random.h"
 #include "libfrag/base/text.h"
+#include "trainer/auto/pixels/familiar_images.h"
 #include "trainer/auto/pixels/pixel_card.h"
 #include "trainer/auto/pixels/pixel_choice.h"
 #include "trainer/auto/pixels/windows.h"
@@ -247,13 +248,26 @@ class PixelLearner {
   }
 
   void fit_blocks() {
-    std::vector<FoldOfBlocks> all;
-    all.reserve(images_.size());
-    for (const auto& [source, image] : images_) all.push_back({image.blocks, image.fold});
-    made_.familiarity = fit_pixel_familiarity(all, made_.features(), block_);
+    BlocksBySource blocks;
     ClassLooks looks;
-    for (auto& [source, image] : images_) looks.add(image.looks[made_.smoothing]);
-    if (made_.familiarity) made_.familiarity->looks = looks.table(classes().size());
+    for (auto& [source, image] : images_) {
+      blocks[source] = std::move(image.blocks);
+      looks.add(image.looks[made_.smoothing]);
+    }
+    const auto describe = [this](const DecodedSource& pixels) {
+      const Box all = extent_of(pixels);
+      return describe_blocks(made_.features(), pixel_features(made_.filters, {}, pixels, all), all,
+                             all, all, block_);
+    };
+    made_.familiarity = learn_familiarity({.images = task_.images,
+                                           .windows = windows_,
+                                           .blocks = std::move(blocks),
+                                           .features = made_.features(),
+                                           .block = block_,
+                                           .looks = looks.table(classes().size()),
+                                           .describe = describe,
+                                           .changed_windows = 12,
+                                           .seed = task_.seed});
   }
 
   // Tests one image with each smoothing.

@@ -133,7 +133,7 @@ class PixelWeightsReader {
     made.familiarity->of_means = read("familiar_means", "mean_directions");
     made.familiarity->blocks_of_mean = json_get<std::size_t>(plan_, "blocks_of_mean", key_);
     if (plan_.contains("scales"))
-      made.familiarity->of_scales =
+      made.familiarity->of_changes =
           layer("familiar_scales", json_get<std::int64_t>(plan_, "scales", key_), width);
   }
 
@@ -224,9 +224,9 @@ std::string PixelClassifier::weights() const {
       plan["mean_directions"] = put_familiarity("familiar_means", *familiarity->of_means);
       plan["blocks_of_mean"] = familiarity->blocks_of_mean;
     }
-    if (!familiarity->of_scales.bias.empty()) {
-      plan["scales"] = familiarity->of_scales.bias.size();
-      put_layer(all, "familiar_scales", familiarity->of_scales);
+    if (!familiarity->of_changes.bias.empty()) {
+      plan["scales"] = familiarity->of_changes.bias.size();
+      put_layer(all, "familiar_scales", familiarity->of_changes);
     }
   }
   all.layout.card["pixels"] = std::move(plan);

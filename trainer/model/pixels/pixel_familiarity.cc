@@ -63,7 +63,7 @@ struct WholeBlocks {
 double PixelFamiliarity::score_of_mean(std::span<const float> mean, std::size_t blocks) const {
   const double distance = of_means && blocks >= blocks_of_mean ? of_means->distance(mean) : 0;
   std::vector<float> scores{0};
-  if (!of_scales.bias.empty()) of_scales.apply(mean, scores);
+  if (!of_changes.bias.empty()) of_changes.apply(mean, scores);
   return std::max<double>(distance, std::ranges::max(scores));
 }
 
@@ -145,14 +145,14 @@ void fit_means(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> imag
   familiarity.blocks_of_mean = std::max<std::size_t>(1, all.folds.size() / images.size() / 2);
 }
 
-void fit_scale(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> images,
-               std::span<const FoldOfBlocks> scaled) {
-  const WholeBlocks all(images, familiarity), changed(scaled, familiarity);
+void fit_change(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> images,
+                std::span<const FoldOfBlocks> others) {
+  const WholeBlocks all(images, familiarity), changed(others, familiarity);
   const std::optional<LinearHead> score =
       fit_score_of_change(all.examples, all.folds, all.numbers, changed.examples, changed.folds);
   if (!score) return;
-  std::ranges::copy(score->weight, std::back_inserter(familiarity.of_scales.weight));
-  familiarity.of_scales.bias.push_back(score->bias.front());
+  std::ranges::copy(score->weight, std::back_inserter(familiarity.of_changes.weight));
+  familiarity.of_changes.bias.push_back(score->bias.front());
 }
 
 JudgedBlock::JudgedBlock(const DescribedBlock& block, const PixelFamiliarity& familiarity)

@@ -24,11 +24,12 @@ struct PixelFamiliarity {
   Familiarity of_blocks;
   std::optional<Familiarity> of_parts{};  // of blocks without their background; from 0.6.0 on
   // Of the mean of an image's blocks, if it has that many. A change of the whole image shifts all
-  // blocks alike, so their mean shows it long before a single one does. Only networks have it.
+  // blocks alike, so their mean shows it long before a single one does. Before 0.7.0, only networks
+  // had it.
   std::optional<Familiarity> of_means{};
   std::size_t blocks_of_mean = 0;
-  // Scores of that mean, one for each other magnification that can be told from the right one.
-  LinearHead of_scales{};
+  // Scores of that mean, one for each change, such as another magnification, that can be told.
+  LinearHead of_changes{};
   std::vector<float> looks{};  // ClassLooks::table() of the training; from 0.7.0 on
 
   // The largest that applies to the mean of that many blocks, or 0.
@@ -67,9 +68,9 @@ std::optional<PixelFamiliarity> fit_pixel_familiarity(std::span<const FoldOfBloc
                                                       std::size_t features, std::int64_t block);
 // Adds `of_means`, if the images allow it.
 void fit_means(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> images);
-// Adds to `of_scales` in the same way. `scaled` are some of the images at one other magnification.
-void fit_scale(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> images,
-               std::span<const FoldOfBlocks> scaled);
+// Adds to `of_changes` in the same way. `others` are some of the images after one change.
+void fit_change(PixelFamiliarity& familiarity, std::span<const FoldOfBlocks> images,
+                std::span<const FoldOfBlocks> others);
 
 // The distances of a block and of its parts from those of the training.
 struct JudgedBlock {

@@ -3,14 +3,12 @@
 
 #include <algorithm>
 #include <array>
-#include <cmath>
 #include <iterator>
 #include <map>
 #include <mutex>
 #include <utility>
 
-#include "libfrag/base/scattered.h"
-#include "libfrag/image/resize.h"
+#include "trainer/auto/pixels/familiar_images.h"
 #include "trainer/auto/plan/rules.h"
 #include "trainer/model/pixels/class_looks.h"
 #include "trainer/model/pixels/planes.h"
@@ -21,44 +19,6 @@ namespace {
 
 double pixels_of_images(const Network& network, double of_input) {
   return of_input * static_cast<double>(network.card().shrink * network.card().shrink);
-}
-
-using BlocksBySource = std::map<std::uint32_t, std::vector<DescribedBlock>>;
-
-// At most one tile, which shows the window's place at that magnification.
-Image magnified(const DecodedSource& pixels, const Box& window, double factor) {
-  const Box image = extent_of(pixels);
-  const auto times = [](std::int64_t length, double by) {
-    return std::max<std::int64_t>(1, std::llround(static_cast<double>(length) * by));
-  };
-  const std::int64_t edge = times(LabelImage::kTile, 1 / factor);
-  const std::int64_t width = std::min(edge, image.width), height = std::min(edge, image.height);
-  const Box box{
-      std::clamp<std::int64_t>(window.x + (window.width - width) / 2, 0, image.width - width),
-      std::clamp<std::int64_t>(window.y + (window.height - height) / 2, 0, image.height - height),
-      width, height};
-  return resize_area(mirrored_part(pixels, box), times(width, factor), times(height, factor));
-}
-
-BlocksBySource magnified_blocks(Network& network, const LabelledImages& images,
-                                const std::vector<Window>& windows, std::int64_t block,
-                                double factor) {
-  constexpr std::uint64_t kWindows = 24;  // only the mean of their blocks is needed
-  std::vector<Window> some;
-  BlocksBySource blocks;
-  for (const std::uint64_t i :
-       scattered(windows.size(), kWindows * static_cast<std::uint64_t>(network.card().shrink)))
-    blocks[some.emplace_back(windows[i]).source];
-  images.for_each(sources_of(some), nullptr, "describe", [&](const Picture& picture) {
-    for (const Window& window : some) {
-      if (window.source != picture.source) continue;
-      map_tiles(network, {magnified(*picture.pixels, window.box, factor), {}},
-                std::array<std::size_t, 1>{0}, {.block = block}, [&](MappedTile& tile) {
-                  std::ranges::move(tile.blocks, std::back_inserter(blocks.at(window.source)));
-                });
-    }
-  });
-  return blocks;
 }
 
 }  // namespace
@@ -126,24 +86,23 @@ std::optional<PixelFamiliarity> familiarity_of(Network& network, const LabelledI
                                        tile.classes);
                 }
               });
-  const std::vector<std::uint32_t> folds = images.folds_of(sources, seed);
-  const auto in_folds = [&](const BlocksBySource& some) {
-    std::vector<FoldOfBlocks> list;
-    for (std::size_t i = 0; i < sources.size(); ++i) {
-      if (some.contains(sources[i])) list.push_back({some.at(sources[i]), folds[i]});
-    }
-    return list;
-  };
-  const std::vector<FoldOfBlocks> all = in_folds(blocks);
-  std::optional<PixelFamiliarity> made = fit_pixel_familiarity(all, models::kUnetFeatures, block);
-  if (!made) return made;
   ClassLooks of_all;
   for (const auto& [source, own] : looks) of_all.add(own);
-  made->looks = of_all.table(network.card().classes.size());
-  fit_means(*made, all);
-  for (const double factor : {0.5, 2.0})
-    fit_scale(*made, all, in_folds(magnified_blocks(network, images, windows, block, factor)));
-  return made;
+  const auto describe = [&](const DecodedSource& pixels) {
+    std::vector<DescribedBlock> own;
+    map_tiles(network, pixels, std::array<std::size_t, 1>{0}, {.block = block},
+              [&](MappedTile& tile) { own = std::move(tile.blocks); });
+    return own;
+  };
+  return learn_familiarity({.images = images,
+                            .windows = windows,
+                            .blocks = std::move(blocks),
+                            .features = models::kUnetFeatures,
+                            .block = block,
+                            .looks = of_all.table(network.card().classes.size()),
+                            .describe = describe,
+                            .changed_windows = 24 * static_cast<std::uint64_t>(shrink),
+                            .seed = seed});
 }
 
 }  // namespace frag::trainer
