@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "libfrag/base/progress.h"
+#include "trainer/auto/plan/rules.h"
 #include "trainer/nn/network.h"
 
 namespace frag::trainer {
@@ -105,13 +106,17 @@ double held_out_iou(const HeldOutCounts& folds, std::optional<std::uint32_t> wit
   return sum.mean_iou();
 }
 
-std::size_t best_of(std::span<const HeldOutCounts> all, std::optional<std::uint32_t> without) {
-  const auto score = [&](const HeldOutCounts& one) { return held_out_iou(one, without); };
+std::size_t best_of(std::span<const HeldOutCounts> all, Favourite favourite,
+                    std::optional<std::uint32_t> without) {
+  const auto score = [&](const HeldOutCounts& one) {
+    return held_out_iou(one, without) + (&one == &all[favourite.index] ? favourite.lead : 0);
+  };
   return static_cast<std::size_t>(std::ranges::max_element(all, {}, score) - all.begin());
 }
 
 PixelContest try_candidates(const PixelSample& sample, std::uint32_t folds, std::uint64_t seed) {
   std::vector<PixelCandidate> candidates{{{}, Trust::filters}, {{}, Trust::levels}};
+  const std::size_t of_preview = sample.patch_widths.empty() ? 0 : candidates.size();
   for (std::size_t scale = 0; scale < sample.patch_widths.size(); ++scale) {
     for (const Trust trust : {Trust::filters, Trust::levels, Trust::patches})
       candidates.push_back({scale, trust});
@@ -119,7 +124,8 @@ PixelContest try_candidates(const PixelSample& sample, std::uint32_t folds, std:
   PixelContest contest{
       candidates,
       std::vector(candidates.size(), HeldOutCounts(folds, PixelCounts(sample.rates.size()))),
-      std::vector(candidates.size(), std::vector<Perceptron>(folds))};
+      std::vector(candidates.size(), std::vector<Perceptron>(folds)),
+      {of_preview, sample.is_sparse ? kIouToStayWithStrokes : 0}};
   Progress progress("choose", candidates.size() * folds, "heads");
   side_by_side(candidates.size() * folds, [&](std::size_t i) {
     const std::size_t k = i / folds;

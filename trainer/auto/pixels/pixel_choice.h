@@ -48,13 +48,24 @@ Perceptron fit_candidate(const PixelSample& sample, const PixelCandidate& candid
 // Something to choose, with what it made of each held-out fold.
 using HeldOutCounts = std::vector<PixelCounts>;
 double held_out_iou(const HeldOutCounts& folds, std::optional<std::uint32_t> without = {});
+// One that stays unless another has a mean IoU that is higher by `lead`.
+struct Favourite {
+  std::size_t index = 0;
+  double lead = 0;
+};
 // The index with the best mean IoU; the first among equals.
-std::size_t best_of(std::span<const HeldOutCounts> all, std::optional<std::uint32_t> without = {});
+std::size_t best_of(std::span<const HeldOutCounts> all, Favourite favourite,
+                    std::optional<std::uint32_t> without = {});
 
 struct PixelContest {
   std::vector<PixelCandidate> candidates;
   std::vector<HeldOutCounts> counts;           // per candidate
   std::vector<std::vector<Perceptron>> heads;  // per candidate and held-out fold
+  Favourite favourite{};                       // with strokes, the one that a Painter shows
+
+  std::size_t best(std::optional<std::uint32_t> without = {}) const {
+    return best_of(counts, favourite, without);
+  }
 };
 
 // On all threads. There are at least two folds.

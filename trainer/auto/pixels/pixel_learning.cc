@@ -62,10 +62,10 @@ class PixelLearner {
     if (made_.encoder) fit_scales(*made_.encoder);
     draw_sample();
     PixelCandidate chosen{.scale = scales_.empty() ? std::nullopt : std::optional<std::size_t>(0)};
-    made_.smoothing = kSmoothings.front();
+    made_.smoothing = kSmoothings[smoothing().index];
     if (folds_ > 1) {
       const PixelContest contest = try_candidates(sample_, folds_, task_.seed);
-      chosen = contest.candidates[best_of(contest.counts)];
+      chosen = contest.candidates[contest.best()];
       explain(contest);
       test_folds(contest);
       fit_blocks();
@@ -86,6 +86,10 @@ class PixelLearner {
   Box extent(std::uint32_t source) const {
     return {0, 0, table().width(source), table().height(source)};
   }
+
+  // Strokes lie within regions, where smoothing only helps. They cannot show that it joins
+  // neighbours and removes small regions, so the map stays as it was shown while painting.
+  Favourite smoothing() const { return sample_.is_sparse ? Favourite{1, HUGE_VAL} : Favourite(); }
 
   double seconds_of_pixel() const {
     double seconds = kSecondsOfPixel;
@@ -275,7 +279,7 @@ class PixelLearner {
                   const Advance& advance) {
     const std::uint32_t source = picture.source.value();
     LearnedImage& image = images_.at(source);
-    const std::size_t k = best_of(contest.counts, image.fold);
+    const std::size_t k = contest.best(image.fold);
     const std::optional<std::size_t> scale = contest.candidates[k].scale;
     const std::span maps = std::span(image.maps).subspan(scale.value_or(0), scale ? 1 : 0);
     const PixelLabels labels = task_.images.labels_of(source, extent(source), classes());
@@ -312,11 +316,13 @@ class PixelLearner {
     }
     test_ = std::move(tests).joined([&](std::uint32_t source, auto own, PixelTest& all) {
       const std::uint32_t fold = images_.at(source).fold;
-      own[best_of(smoothed, fold)].move_to(all, task_.images.coverage_of(source), fold);
+      own[best_of(smoothed, smoothing(), fold)].move_to(all, task_.images.coverage_of(source),
+                                                        fold);
     });
-    made_.smoothing = kSmoothings[best_of(smoothed)];
-    tell_choice(
-        {"smoothing", format_fixed(made_.smoothing, 1) + " px", "the best of 0, 1.5 and 4"});
+    made_.smoothing = kSmoothings[best_of(smoothed, smoothing())];
+    tell_choice({"smoothing", format_fixed(made_.smoothing, 1) + " px",
+                 sample_.is_sparse ? "strokes cannot show which small regions it would remove"
+                                   : "the best of 0, 1.5 and 4"});
     tell_choice(
         {"measure", count_of(folds_, "fold"),
          std::string(
@@ -340,10 +346,12 @@ class PixelLearner {
     figures.reserve(best.size());
     for (const auto& [scale, iou] : best)
       figures.push_back(format_fixed(iou, 3) + " with " + describe({scale}));
-    const PixelCandidate& chosen = contest.candidates[best_of(contest.counts)];
-    tell_choice({"features", describe(chosen),
-                 "the mean IoU of a sample of held-out pixels is " + join(figures, ", ") +
-                     "; the verdict tests whole, smoothed maps"});
+    const PixelCandidate& chosen = contest.candidates[contest.best()];
+    tell_choice(
+        {"features", describe(chosen),
+         "the mean IoU of a sample of held-out pixels is " + join(figures, ", ") +
+             (contest.favourite.lead > 0 ? "; those of the preview stay unless others lead clearly"
+                                         : "; the verdict tests whole, smoothed maps")});
     constexpr std::array kTrusts{"brightness and contrast as they are",
                                  "brightness and contrast varied", "mostly by the patches"};
     tell_choice(

@@ -218,13 +218,17 @@ std::optional<Rating> score(const Verdict& verdict) {
 Grade grade(const Verdict& verdict) {
   constexpr double kLeastIou = 0.5;
   const MapRatings maps = verdict.maps.value();
-  if (maps.mean_iou.value < kGoodIou) return {"weak", "These maps have many mistakes."};
-  if (std::ranges::any_of(verdict.classes,
-                          [](const auto& one) { return one.iou && one.iou->value < kLeastIou; }))
-    return {"weak", "These maps are mostly wrong about one class or more."};
+  const bool is_weak = maps.mean_iou.value < kGoodIou;
+  const bool fails_a_class = std::ranges::any_of(
+      verdict.classes, [](const auto& one) { return one.iou && one.iou->value < kLeastIou; });
+  // Strokes are put where a map is wrong, or far from any border, so they tell neither way.
+  if (maps.complete == 0 && (is_weak || fails_a_class))
+    return {"weak", "Many labelled pixels get the wrong class. Whole maps are untested."};
+  if (is_weak) return {"weak", "These maps have many mistakes."};
+  if (fails_a_class) return {"weak", "These maps are mostly wrong about one class or more."};
   if (!verdict.warnings.empty()) return {"doubtful", "This result may mislead; read the warnings."};
   if (maps.complete == 0)
-    return {"doubtful", "The maps look good, but their area fractions are untested."};
+    return {"doubtful", "Most labelled pixels get their class, but whole maps are untested."};
   if (!maps.mean_iou.interval)
     return {"doubtful", "The maps look good, but they were tested on too few groups to be sure."};
   return {"good", "This classifier works well."};

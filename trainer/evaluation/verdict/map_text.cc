@@ -25,8 +25,8 @@ std::string overlap_range(const Interval& interval) {
 std::string sentence_on_shares(const MapRatings& maps, std::size_t images) {
   if (maps.complete == 0) {
     return "Area fractions are untested, because the labels cover only parts of the images; on "
-           "the rest, the maps may be worse. A point count tests and corrects them: fragtrain "
-           "predict --points.";
+           "the rest, the maps may be better or worse. The cheapest test is a point count, which "
+           "also corrects them: fragtrain predict --points.";
   }
   const std::optional<Interval>& interval = maps.share_error.interval;
   return "The area fraction of a class in an image is off by " + in_points(maps.share_error.value) +
@@ -54,6 +54,9 @@ std::string sentence_on_sizes(const Verdict& verdict) {
                                      {"doubtful", "doubtful, since objects seem to touch, for "}}) {
     if (names.contains(grade)) parts.push_back(words + one_line(join(names[grade], ", "), 200));
   }
+  if (verdict.maps.value().complete == 0)
+    return "The numbers and sizes of regions are untested; that takes complete labels of a few "
+           "images, which may be small.";
   if (parts.empty()) return "The numbers and sizes of regions are untested.";
   return "The number and the median size of regions are " + join(parts, "; they are ") + ".";
 }
@@ -94,11 +97,14 @@ std::vector<std::string> sentences(const Verdict& verdict) {
         "Label the other classes in more images, or count points: fragtrain predict --points."};
   }
   std::vector<std::string> all{
-      "The mean IoU is " + format_fixed(maps.mean_iou.value, 3) +
+      (maps.complete == 0 ? "On the labelled pixels, the mean IoU is " : "The mean IoU is ") +
+          format_fixed(maps.mean_iou.value, 3) +
           (interval ? " (95 % interval: " + overlap_range(*interval) + ")" : "") + ", and " +
-          in_points(maps.accuracy.value) + " % of the " +
-          (maps.complete < verdict.items ? "labelled " : "") + "pixels are right" +
-          (omitted.empty() ? "." : ", without " + omitted + "."),
+          in_points(maps.accuracy.value) + " %" +
+          (maps.complete == 0              ? ""
+           : maps.complete < verdict.items ? " of the labelled pixels"
+                                           : " of the pixels") +
+          " are right" + (omitted.empty() ? "." : ", without " + omitted + "."),
       "Calling every pixel the commonest class gives " + format_fixed(verdict.chance, 3) + " and " +
           in_points(maps.guess_accuracy) + " %.",
       sentence_on_shares(maps, verdict.items), sentence_on_sizes(verdict),
