@@ -23,6 +23,7 @@ struct PixelRegime {
 };
 constexpr PixelRegime kForMasks{1500, 0.2F, 0.3F}, kForStrokes{500, 0.5F, 0.7F};
 constexpr float kDistrustedNoise = 1.5F, kContrastDrift = 0.2F, kBrightnessDrift = 0.7F;
+constexpr float kWideContrastDrift = 0.7F, kWideBrightnessDrift = 1.5F;
 
 struct PixelRows {
   std::vector<float> features;
@@ -80,7 +81,7 @@ Perceptron fit_candidate(const PixelSample& sample, const PixelCandidate& candid
   const PixelRows rows =
       rows_for(sample, candidate, [&](std::uint32_t fold) { return fold != without; });
   const PixelRegime& regime = sample.is_sparse ? kForStrokes : kForMasks;
-  const bool drifts = candidate.trust != Trust::levels;
+  const bool drifts = candidate.trust != Trust::levels, is_wide = candidate.trust == Trust::shapes;
   PerceptronSettings settings{
       .classes = sample.rates.size(),
       .steps = static_cast<int>(effort * regime.steps),
@@ -89,12 +90,15 @@ Perceptron fit_candidate(const PixelSample& sample, const PixelCandidate& candid
                       candidate.trust == Trust::patches ? kDistrustedNoise : regime.filter_noise),
       .drift = {},
       .responses = sample.filters.responses(),
-      .gain = drifts ? kContrastDrift : 0,
+      .gain = is_wide  ? kWideContrastDrift
+              : drifts ? kContrastDrift
+                       : 0,
       .seed = seed};
   settings.noise.resize(rows.features.size() / rows.labels.size(), regime.patch_noise);
   settings.drift.resize(settings.noise.size());
   if (drifts)
-    std::fill_n(&settings.drift[settings.responses], FilterBank::kBrightnesses, kBrightnessDrift);
+    std::fill_n(&settings.drift[settings.responses], FilterBank::kBrightnesses,
+                is_wide ? kWideBrightnessDrift : kBrightnessDrift);
   return fit_perceptron(rows.features, rows.labels, settings);
 }
 
@@ -114,8 +118,17 @@ std::size_t best_of(std::span<const HeldOutCounts> all, Favourite favourite,
   return static_cast<std::size_t>(std::ranges::max_element(all, {}, score) - all.begin());
 }
 
+double PixelContest::worth_of_levels() const {
+  const auto iou_of = [this](Trust trust) {  // those of the filters alone come first
+    const auto found = std::ranges::find(candidates, trust, &PixelCandidate::trust);
+    return held_out_iou(counts[static_cast<std::size_t>(found - candidates.begin())]);
+  };
+  return iou_of(Trust::levels) - iou_of(Trust::shapes);
+}
+
 PixelContest try_candidates(const PixelSample& sample, std::uint32_t folds, std::uint64_t seed) {
-  std::vector<PixelCandidate> candidates{{{}, Trust::filters}, {{}, Trust::levels}};
+  std::vector<PixelCandidate> candidates{
+      {{}, Trust::filters}, {{}, Trust::levels}, {{}, Trust::shapes}};
   const std::size_t of_preview = sample.patch_widths.empty() ? 0 : candidates.size();
   for (std::size_t scale = 0; scale < sample.patch_widths.size(); ++scale) {
     for (const Trust trust : {Trust::filters, Trust::levels, Trust::patches})

@@ -35,6 +35,7 @@ struct PixelCandidate {
     levels,   // brightness and contrast are as in training
     filters,  // they vary
     patches,  // the filters serve only the edges
+    shapes,   // brightness and contrast vary as widely as between microscopes
   };
   std::optional<std::size_t> scale{};  // absent: filters alone
   Trust trust = Trust::filters;
@@ -66,6 +67,8 @@ struct PixelContest {
   std::size_t best(std::optional<std::uint32_t> without = {}) const {
     return best_of(counts, favourite, without);
   }
+  // The mean IoU that the filters lose if they cannot rely on brightness and contrast.
+  double worth_of_levels() const;
 };
 
 // On all threads. There are at least two folds.

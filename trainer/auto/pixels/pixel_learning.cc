@@ -63,10 +63,12 @@ class PixelLearner {
     draw_sample();
     PixelCandidate chosen{.scale = scales_.empty() ? std::nullopt : std::optional<std::size_t>(0)};
     made_.smoothing = kSmoothings[smoothing().index];
+    double worth_of_levels = 0;
     if (folds_ > 1) {
       const PixelContest contest = try_candidates(sample_, folds_, task_.seed);
       chosen = contest.candidates[contest.best()];
       explain(contest);
+      worth_of_levels = contest.worth_of_levels();
       test_folds(contest);
       fit_blocks();
     } else {
@@ -75,7 +77,7 @@ class PixelLearner {
     made_.head = fit_candidate(sample_, chosen, std::nullopt, task_.seed);
     const double seconds = seconds_for(pixels);
     finish(chosen);
-    return {std::move(made_), std::move(test_), std::move(windows_), seconds};
+    return {std::move(made_), std::move(test_), std::move(windows_), seconds, worth_of_levels};
   }
 
  private:
@@ -353,7 +355,8 @@ class PixelLearner {
              (contest.favourite.lead > 0 ? "; those of the preview stay unless others lead clearly"
                                          : "; the verdict tests whole, smoothed maps")});
     constexpr std::array kTrusts{"brightness and contrast as they are",
-                                 "brightness and contrast varied", "mostly by the patches"};
+                                 "brightness and contrast varied", "mostly by the patches",
+                                 "brightness and contrast varied widely"};
     tell_choice(
         {"head", kTrusts[static_cast<std::size_t>(chosen.trust)], "the best for these features"});
   }

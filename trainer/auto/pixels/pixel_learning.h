@@ -27,6 +27,7 @@ struct PixelsLearned {
   PixelTest test;
   std::vector<Window> windows;  // that it has learned from, and was tested on
   double seconds = 0;           // that were planned for it
+  double worth_of_levels = 0;   // as in PixelContest; 0 if nothing could be held out
 };
 
 // Tells what it would learn from and choose among, and learns nothing. Returns its seconds.

@@ -11,6 +11,8 @@
 
 namespace frag::trainer {
 
+constexpr const char* kWideAugment = "rotate,turns,contrast,degrade,colour";
+
 std::int64_t MapScale::batch() const {
   constexpr std::int64_t kLargestBatchOfMaps = 12;
   return std::clamp(kBatchOfMaps * kInputOfMaps * kInputOfMaps / (input * input), kBatchOfMaps,
@@ -75,8 +77,10 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
              {"shrink", job.scale.shrink},
              {"learning_rate", std::round(1e5 * rate) / 1e5}};
   // A few boxes show neither the borders of a class nor how its staining varies.
-  if (job.pastes)
-    local.update({{"cutmix", 1}, {"augment", std::string(models::kUnetAugment) + ",stain"}});
+  local["augment"] = std::string(job.keeps_levels ? models::kUnetAugment : kWideAugment) +
+                     (job.pastes ? ",stain" : "");
+  if (job.pastes) local["cutmix"] = 1;
+  if (job.may_mix) local["precision"] = "auto";
   return job_text(
              keys, local,
              {{"count", batch * std::llround(own_steps / rounds)}, {"seed", job.seed & INT64_MAX}},

@@ -359,6 +359,8 @@ NetworkJob MapStage::job_on(const std::vector<std::uint32_t>& sources, MapJob jo
     copied.push_back({source, "train", std::to_string(task_.images.data().groups[source])});
   job.scale = scale_;
   job.pastes = area_.lacks_borders;
+  job.keeps_levels = learned_->worth_of_levels >= kIouOfTellingLevels;
+  job.may_mix = task_.may_mix;
   fragments_ = tested_ ? tested_->fragments : 0;
   return {.data = data_.emplace(*task_.images.data().folder, copied, std::nullopt,
                                 task_.folder / kFolderOfCopy,
@@ -383,6 +385,16 @@ NetworkJob MapStage::job_on(const std::vector<std::uint32_t>& sources, MapJob jo
 std::optional<NetworkJob> MapStage::hold_out() {
   if (task_.grid != nullptr) tell_workers(*task_.grid);
   plan(learned_->seconds);
+  const double worth = learned_->worth_of_levels;
+  tell_choice({"levels",
+               worth >= kIouOfTellingLevels ? "varied only a little in training"
+                                            : "varied widely in training",
+               worth >= kIouOfTellingLevels
+                   ? "brightness or contrast tells the classes apart, and is worth " +
+                         format_fixed(worth, 2) +
+                         " of the mean IoU; keep the settings of the microscope"
+                   : "the classes hardly depend on brightness and contrast " +
+                         format_fixed(worth, 3) + ", which differ between microscopes"});
   if (was_stopped()) expect_phase("training", 0);
   if (was_stopped() || held_.empty()) return std::nullopt;
   const MapJob job{.from = from_,

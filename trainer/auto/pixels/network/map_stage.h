@@ -32,6 +32,7 @@ struct MapTask {
   bool from_scratch = false, warm_start = false;
   std::uint64_t seed = 1;
   Grid* grid = nullptr;  // null: it trains here
+  bool may_mix = true;   // as in MapJob
 };
 
 inline bool is_unet(const Pretrained& weights) {
