@@ -52,7 +52,7 @@ Event event_of_run(RunState& run, double now) {
   Event event = run.phases.empty() ? event_of_phase("", {}) : run.phases.back().second;
   Event::Progress& progress = event.progress;
   progress.fraction = run.time.fraction(now);
-  progress.seconds_left = run.time.seconds(now);
+  if (run.time.knows_pace(now)) progress.seconds_left = run.time.seconds(now);
   const std::string whole = progress.fraction && progress.seconds_left
                                 ? format_fixed(std::floor(100 * *progress.fraction), 0) +
                                       " %, about " + rough_seconds(*progress.seconds_left) + " left"

@@ -54,16 +54,26 @@ void TimeLeft::end(Phase phase, double now) {
   running_.erase(found);
 }
 
-// The seconds here for one on the reference machine.
-double TimeLeft::pace(double now) const {
-  constexpr double kTrustInPlan = 1;  // seconds; it keeps a short phase from setting the pace
-  double planned = planned_ + kTrustInPlan, taken = taken_ + kTrustInPlan;
+std::pair<double, double> TimeLeft::planned_and_taken(double now) const {
+  double planned = planned_, taken = taken_;
   for (const auto& [phase, one] : running_) {
     if (one.planned <= 0 || one.share <= 0) continue;
     planned += one.planned * one.share;
     taken += now - one.began;
   }
-  return taken / planned;
+  return {planned, taken};
+}
+
+// The seconds here for one on the reference machine.
+double TimeLeft::pace(double now) const {
+  constexpr double kTrustInPlan = 1;  // seconds; it keeps a short phase from setting the pace
+  const auto [planned, taken] = planned_and_taken(now);
+  return (taken + kTrustInPlan) / (planned + kTrustInPlan);
+}
+
+bool TimeLeft::knows_pace(double now) const {
+  constexpr double kSecondsToMeasure = 3;
+  return planned_and_taken(now).second >= kSecondsToMeasure;
 }
 
 std::optional<double> TimeLeft::seconds(double now) const {
@@ -72,8 +82,11 @@ std::optional<double> TimeLeft::seconds(double now) const {
   double left = 0;
   for (const auto& [name, planned] : expected_) left += factor * planned;
   for (const auto& [phase, one] : running_) {
-    left += seconds_left_by_rate(one.share, now - one.began)
-                .value_or(factor * one.planned * (1 - one.share));
+    // At first, a phase's own rate is mostly that of its start.
+    constexpr double kShareToTrust = 0.1;
+    const double by_plan = factor * one.planned * (1 - one.share);
+    left += std::lerp(by_plan, seconds_left_by_rate(one.share, now - one.began).value_or(by_plan),
+                      one.planned > 0 ? std::min(1.0, one.share / kShareToTrust) : 1);
   }
   return left;
 }

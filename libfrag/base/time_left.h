@@ -34,6 +34,8 @@ class TimeLeft {
   void advance(Phase phase, double share);
   void end(Phase phase, double now);
 
+  // Whether enough of the plan has run to tell how fast this machine is.
+  bool knows_pace(double now) const;
   // Absent until a phase is expected.
   std::optional<double> seconds(double now) const;
   // Of the work, so that a wrong pace does not change it. It never falls, and stays below 1.
@@ -44,6 +46,8 @@ class TimeLeft {
     double planned = 0, began = 0, share = 0;
   };
 
+  // The seconds of the plan that are done, and those that they took.
+  std::pair<double, double> planned_and_taken(double now) const;
   double pace(double now) const;
 
   std::vector<std::pair<std::string, double>> expected_;
