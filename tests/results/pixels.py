@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Measures the maps of `auto`, for docs/explanation/results.md.
 
-Needs DINOv2-S, ResNet-18, the sets in FRAG_TEST_DATA/regions, tifffile, psutil, torch, and what
-tests/peers/pixel_forest.py needs. The programs are on PATH.
+Needs DINOv2-S, ResNet-18, the sets in FRAG_TEST_DATA/regions, tifffile, psutil, torch, SciPy, and
+what tests/peers/pixel_forest.py needs. The programs are on PATH.
 """
 
 import argparse
@@ -18,10 +18,11 @@ from pathlib import Path
 
 import numpy as np
 from PIL import Image, ImageDraw, ImageOps
+from scipy.ndimage import gaussian_filter
 
 TESTS = Path(__file__).resolve().parents[1]
 FOREST = TESTS / "peers" / "pixel_forest.py"
-SETS = "carbon-steel", "superalloy", "glands"
+SETS = "carbon-steel", "superalloy", "glands", "brightness", "size"  # the last two are drawn
 sys.path += [str(TESTS / folder) for folder in ("peers", "programs", "worker")]
 
 
@@ -30,11 +31,19 @@ def run(*words: object) -> str:
 
 
 def learn(folder: Path, model: str, *options: object) -> None:
-    """Keeps the processor time next to the model."""
-    if not Path(f"{model}.seconds").exists():
-        before = sum(os.times()[2:4])
-        run("fragtrain", "auto", folder, "-o", model, *options)
-        Path(f"{model}.seconds").write_text(str(sum(os.times()[2:4]) - before))
+    """Keeps the processor time, and each announced and true remaining time, next to the model."""
+    if Path(f"{model}.seconds").exists():
+        return
+    before, start, told = sum(os.times()[2:4]), time.monotonic(), []
+    words = list(map(str, ("fragtrain", "auto", folder, "-o", model, "--events", *options)))
+    with subprocess.Popen(words, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as auto:
+        events = [(time.monotonic() - start, line) for line in auto.stderr]
+    assert auto.returncode == 0, events[-1]
+    for when, line in events:
+        if line.startswith(b"{") and (left := json.loads(line).get("seconds_left")):
+            told.append((when, left, events[-1][0] - when))
+    Path(f"{model}.left").write_text(json.dumps(told))
+    Path(f"{model}.seconds").write_text(str(sum(os.times()[2:4]) - before))
 
 
 def dice_per_image(model: str, test: Path) -> float:
@@ -64,6 +73,15 @@ def report(model: str, test: Path) -> None:
 def masks(folder: Path) -> None:
     learn(folder / "train", folder.name)
     report(folder.name, folder / "test")
+
+
+def announced(folder: Path) -> None:
+    """In the last ten seconds, a factor says little."""
+    learn(folder / "train", folder.name)
+    told = json.loads(Path(f"{folder.name}.left").read_text())
+    for since in 0, 60:
+        ratios = [said / left for when, said, left in told if when >= since and left >= 10]
+        print(f"{folder.name}, from {since} s on: {min(ratios):.2f} to {max(ratios):.2f}")
 
 
 def longer(folder: Path) -> None:
@@ -140,19 +158,86 @@ CHANGES = {
 }
 
 
-def unfamiliar(folder: Path) -> None:
+def with_noise_doubled(levels: np.ndarray) -> np.ndarray:
+    """The noise of each channel is estimated from second differences (Immerkaer 1996)."""
+    curved = np.diff(np.diff(levels, 2, axis=0), 2, axis=1)
+    deviation = np.sqrt(np.pi / 2) * np.abs(curved).mean((0, 1)) / 6
+    return levels + np.random.default_rng(1).normal(0, np.sqrt(3) * deviation, levels.shape)
+
+
+MICROSCOPES = {
+    "unchanged": lambda levels: levels,
+    "a third of the contrast": lambda levels: (levels - levels.mean()) / 3 + levels.mean(),
+    "three times the contrast": lambda levels: (levels - levels.mean()) * 3 + levels.mean(),
+    "gamma 0.5": lambda levels: 255 * (levels / 255) ** 0.5,
+    "gamma 2": lambda levels: 255 * (levels / 255) ** 2,
+    "twice the noise": with_noise_doubled,
+    "blur of 1.5 px": lambda levels: gaussian_filter(levels, (1.5, 1.5, 0)[: levels.ndim]),
+}
+
+
+def microscopes(folder: Path) -> None:
     learn(folder / "train", folder.name)
+    ious = []
+    for change in MICROSCOPES.values():
+        with tempfile.TemporaryDirectory() as changed:
+            shutil.copytree(folder / "test" / "masks", f"{changed}/masks")
+            os.mkdir(f"{changed}/images")
+            for file in (folder / "test" / "images").iterdir():
+                levels = change(np.array(Image.open(file), float)).round().clip(0, 255)
+                Image.fromarray(np.uint8(levels)).save(f"{changed}/images/{file.stem}.tif")
+            said = json.loads(run("fragtrain", "eval", folder.name, changed, "--json"))
+        ious.append(said["verdict"]["mean_iou"])
+    falls = ious[0] - np.array(ious[1:])
+    figures = ", ".join(f"{name} {iou:.3f}" for name, iou in zip(MICROSCOPES, ious, strict=True))
+    print(f"{folder.name}: {figures}; falls by {falls.mean():.3f}, at most {falls.max():.3f}")
+
+
+def draw_phases(folder: Path, kind: str) -> None:
+    """Two phases in large regions, which differ only in brightness, or in the size of grains."""
+    random = np.random.default_rng(1)
+
+    def field(sigma: float) -> np.ndarray:
+        smooth = gaussian_filter(random.normal(size=(384, 384)), sigma)
+        return smooth / smooth.std()
+
+    for number in range(14):
+        side = folder / ("train" if number < 8 else "test")
+        mask = field(50) > 0
+        levels = 110 + 20 * mask + 15 * field(1.5)
+        if kind == "size":
+            levels = 120 + 30 * np.tanh(2 * np.where(mask, field(1.5), field(2.1)))
+        levels = np.clip(levels + random.normal(0, 4, mask.shape), 0, 255)
+        for name, pixels in ("images", levels), ("masks", mask):
+            (side / name).mkdir(parents=True, exist_ok=True)
+            Image.fromarray(np.uint8(pixels)).save(side / name / f"{number}.png")
+
+
+def telling(folder: Path) -> None:
+    drawn = Path(f"{folder.name}-drawn")
+    draw_phases(drawn, folder.name)
+    learn(drawn / "train", folder.name, "--minutes", 3, "--independent")
+    report(folder.name, drawn / "test")
+
+
+def unfamiliar_frozen(folder: Path) -> None:
+    unfamiliar(folder, "-frozen", "--frozen")
+
+
+def unfamiliar(folder: Path, suffix: str = "", *options: str) -> None:
+    model = folder.name + suffix
+    learn(folder / "train", model, *options)
     shares = {}
     for name, change in CHANGES.items():
         with tempfile.TemporaryDirectory() as changed:
             for file in (folder / "test" / "images").iterdir():
                 change(Image.open(file)).save(f"{changed}/{file.stem}.tif")
-            rows = json.loads(run("fragtrain", "predict", folder.name, changed, "--json"))["images"]
+            rows = json.loads(run("fragtrain", "predict", model, changed, "--json"))["images"]
         shares[name] = np.array([list(row["shares"].values()) for row in rows])
         moved = np.abs(shares[name] - shares["unchanged"]).max(1) > 0.1
         marked = np.array([row["unfamiliar"] > 1 for row in rows])
         print(
-            f"{folder.name}, {name}: {marked.sum()} of {len(rows)} marked, "
+            f"{model}, {name}: {marked.sum()} of {len(rows)} marked, "
             f"and {(marked & moved).sum()} of {moved.sum()} with a fraction that moved",
             flush=True,
         )
@@ -188,7 +273,8 @@ def margins(folder: Path) -> None:
 
 
 def main() -> None:
-    all_parts = masks, longer, frozen, forest, strokes, on_grid, unfamiliar, margins
+    all_parts = masks, longer, frozen, forest, strokes, on_grid, margins, announced
+    all_parts += unfamiliar, unfamiliar_frozen, microscopes, telling
     parts = {part.__name__: part for part in all_parts}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("part", choices=parts)
