@@ -106,8 +106,7 @@ class TaskOfPixels final : public LearningTask {
       stage_ =
           MapStage::consider({images_, request_.model / kModelTraining, 60 * request_.minutes,
                               request_.has_time, request_.encoder.from, named_ ? &*named_ : nullptr,
-                              request_.from_scratch, request_.warm_start, request_.seed, grid,
-                              request_.encoder.precision != Precision::full});
+                              request_.from_scratch, request_.warm_start, request_.seed, grid});
     }
     warn_of_unused({{"--invitation", !stage_ && grid != nullptr},
                     {"--warm-start", !stage_ && request_.warm_start}},

@@ -10,9 +10,9 @@ namespace {
 
 // What was found in the data, and what decides the time, is for the user to check.
 bool is_finding(const Choice& choice) {
-  constexpr std::array<std::string_view, 14> kTopics{
-      "survey", "classes", "unit", "labels",   "groups",  "split",  "dataset",
-      "slides", "time",    "grid", "training", "network", "device", "model"};
+  constexpr std::array<std::string_view, 15> kTopics{
+      "survey", "classes", "unit",     "labels",  "groups", "split", "dataset", "slides",
+      "time",   "grid",    "training", "network", "device", "model", "levels"};
   if (choice.topic == "copies") return choice.chosen != "none";
   return std::ranges::find(kTopics, choice.topic) != kTopics.end();
 }

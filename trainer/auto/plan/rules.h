@@ -174,6 +174,8 @@ inline constexpr double kShareOfBorders = 0.02;
 // Fewer steps do not reach the classifier. The passes over the labelled windows after which masks
 // and strokes have little more to teach.
 inline constexpr double kLeastStepsOfMaps = 100, kPassesOfMasks = 200, kPassesOfStrokes = 30;
+// Its training takes no more than these unless the user has given time: about 1,000 steps.
+inline constexpr double kUsualSecondsOfMaps = 250;
 // The share of the steps that comes before the test, and that of the learning rate after it.
 inline constexpr double kShareBeforeTest = 0.55, kRateAfterTest = 0.7;
 // A warm start takes this share of the steps.

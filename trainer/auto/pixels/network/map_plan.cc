@@ -49,7 +49,6 @@ double workers_in_quorum(std::int64_t workers) {
 std::string plan_map_job(const MapJob& job, const std::string& name) {
   // Each node should take enough steps of its own. They drift apart in a round; one alone cannot.
   constexpr double kLeastStepsOfNode = 100, kStepsTogether = 20, kStepsAlone = 100;
-  constexpr double kRateOfEncoder = 1e-3;
   const std::int64_t nodes = std::clamp<std::int64_t>(
       std::llround(job.steps / kLeastStepsOfNode), 1, std::min(job.workforce.workers, kMostNodes));
   // A short training lacks steps more than large batches. So nodes halve theirs, and the
@@ -66,7 +65,8 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
                                       .weights = parameter_count(models::kUnet, 3, 2)},
                                      job.workforce);
   const double rounds = std::ceil(own_steps / round.steps);
-  const double rate = kRateOfEncoder * job.share_of_rate;
+  // Muon needs half of AdamW's steps. The short rounds of several nodes are made for AdamW.
+  const double rate = (nodes == 1 ? 0.02 : 1e-3) * job.share_of_rate;
   Json keys{{"name", name}, {"model", models::kUnet}};
   if (!job.from.empty()) keys["from"] = job.from;
   keys.update({{"input", job.scale.input},
@@ -76,11 +76,11 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
   Json local{{"batch", batch},
              {"shrink", job.scale.shrink},
              {"learning_rate", std::round(1e5 * rate) / 1e5}};
+  if (nodes == 1) local["optimizer"] = "muon";
   // A few boxes show neither the borders of a class nor how its staining varies.
   local["augment"] = std::string(job.keeps_levels ? models::kUnetAugment : kWideAugment) +
                      (job.pastes ? ",stain" : "");
   if (job.pastes) local["cutmix"] = 1;
-  if (job.may_mix) local["precision"] = "auto";
   return job_text(
              keys, local,
              {{"count", batch * std::llround(own_steps / rounds)}, {"seed", job.seed & INT64_MAX}},

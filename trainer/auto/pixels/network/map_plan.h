@@ -47,7 +47,6 @@ struct MapJob {
   std::uint64_t seed = 1;
   bool pastes = false;        // parts of fragments into each other, which makes borders
   bool keeps_levels = false;  // they tell the classes apart, so they vary only a little
-  bool may_mix = false;       // bfloat16, on processors that have it
 };
 
 // The content of a job file without mirrors.

@@ -296,8 +296,12 @@ double MapStage::seconds_before() const {
 void MapStage::expect() const {
   for (const char* phase : {"features", "choose", "validate"})
     expect_phase(phase, 0);  // they come first
-  expect_phase("training",
-               scale_.seconds_of_steps(steps_for(area_, scale_, task_.seconds - seconds_before())));
+  expect_phase("training", scale_.seconds_of_steps(steps_in(task_.seconds - seconds_before())));
+}
+
+double MapStage::steps_in(double seconds) const {
+  return steps_for(area_, scale_,
+                   task_.has_time ? seconds : std::min(seconds, kUsualSecondsOfMaps));
 }
 
 double MapStage::plan(double seconds_before) {
@@ -309,8 +313,7 @@ double MapStage::plan(double seconds_before) {
   // Each worker counts as one core.
   const double speed =
       task_.grid != nullptr ? std::max(1.0, workers_in_quorum(task_.grid->workers()) / 2) : 1;
-  steps_ =
-      steps_for(area_, scale_, speed * (task_.seconds - seconds_before - to_test - to_describe));
+  steps_ = steps_in(speed * (task_.seconds - seconds_before - to_test - to_describe));
   if (is_warm()) steps_ = std::max(kLeastStepsOfMaps, kShareOfWarmStart * steps_);
   tell_choice({"fragments",
                std::to_string(scale_.input * scale_.shrink) + " px at random angles" +
@@ -359,8 +362,7 @@ NetworkJob MapStage::job_on(const std::vector<std::uint32_t>& sources, MapJob jo
     copied.push_back({source, "train", std::to_string(task_.images.data().groups[source])});
   job.scale = scale_;
   job.pastes = area_.lacks_borders;
-  job.keeps_levels = learned_->worth_of_levels >= kIouOfTellingLevels;
-  job.may_mix = task_.may_mix;
+  job.keeps_levels = keeps_levels();
   fragments_ = tested_ ? tested_->fragments : 0;
   return {.data = data_.emplace(*task_.images.data().folder, copied, std::nullopt,
                                 task_.folder / kFolderOfCopy,
@@ -385,16 +387,11 @@ NetworkJob MapStage::job_on(const std::vector<std::uint32_t>& sources, MapJob jo
 std::optional<NetworkJob> MapStage::hold_out() {
   if (task_.grid != nullptr) tell_workers(*task_.grid);
   plan(learned_->seconds);
-  const double worth = learned_->worth_of_levels;
-  tell_choice({"levels",
-               worth >= kIouOfTellingLevels ? "varied only a little in training"
-                                            : "varied widely in training",
-               worth >= kIouOfTellingLevels
-                   ? "brightness or contrast tells the classes apart, and is worth " +
-                         format_fixed(worth, 2) +
-                         " of the mean IoU; keep the settings of the microscope"
-                   : "the classes hardly depend on brightness and contrast " +
-                         format_fixed(worth, 3) + ", which differ between microscopes"});
+  tell_choice({"levels", keeps_levels() ? "varied only a little" : "varied widely",
+               "if brightness and contrast vary as between microscopes, the filters lose " +
+                   format_fixed(std::max(0.0, learned_->worth_of_levels), 2) +
+                   " of their mean IoU" +
+                   (keeps_levels() ? ", so keep the settings of your microscope" : "")});
   if (was_stopped()) expect_phase("training", 0);
   if (was_stopped() || held_.empty()) return std::nullopt;
   const MapJob job{.from = from_,

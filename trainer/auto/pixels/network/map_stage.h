@@ -16,6 +16,7 @@
 #include "trainer/auto/pixels/network/map_plan.h"
 #include "trainer/auto/pixels/network/tested_network.h"
 #include "trainer/auto/pixels/pixel_learning.h"
+#include "trainer/auto/plan/rules.h"
 #include "trainer/auto/task/task.h"
 
 namespace frag::trainer {
@@ -32,7 +33,6 @@ struct MapTask {
   bool from_scratch = false, warm_start = false;
   std::uint64_t seed = 1;
   Grid* grid = nullptr;  // null: it trains here
-  bool may_mix = true;   // as in MapJob
 };
 
 inline bool is_unet(const Pretrained& weights) {
@@ -67,12 +67,14 @@ class MapStage final : public NetworkStage {
 
   bool was_stopped() const { return tested_ && tested_->key == key_; }  // after its first job
   bool is_warm() const { return tested_ && (!was_stopped() || tested_->is_warm); }
+  bool keeps_levels() const { return learned_->worth_of_levels >= kIouOfTellingLevels; }
   bool is_of_slides() const;
   bool continues_earlier();
   const char* obstacle_to(const TestedNetwork& earlier, const ModelCard& card);
   bool choose_start();
   void hold_back();
   void measure_regions();
+  double steps_in(double seconds) const;
   NetworkJob job_on(const std::vector<std::uint32_t>& sources, MapJob job, const char* phase,
                     std::function<void(const std::string& weights)> take);
   Trial without_held(const Trial& trial) const;
