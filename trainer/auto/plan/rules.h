@@ -168,7 +168,7 @@ inline constexpr std::int64_t kInputOfMaps = 160, kBatchOfMaps = 6;
 inline constexpr double kPixelsAcrossRegion = 32;
 inline constexpr std::int64_t kMostShrinkOfMaps = 4;
 // Brightness and contrast vary widely, unless that costs the filters this much of their mean IoU.
-inline constexpr double kIouOfTellingLevels = 0.15;
+inline constexpr double kIouOfTellingLevels = 0.04;
 // Labels show no borders if less than this share of their outlines lies between two classes.
 inline constexpr double kShareOfBorders = 0.02;
 // Fewer steps do not reach the classifier. The passes over the labelled windows after which masks
