@@ -41,3 +41,19 @@ TEST_CASE("a phase may come in parts, and what is passed over no longer counts")
   time.begin(&part, "fit", std::nullopt, 30);
   CHECK(time.seconds(30) == 10);
 }
+
+TEST_CASE("neither the plan alone nor the slow start of a phase is announced") {
+  TimeLeft time;
+  time.expect("cut", 40);
+  time.expect("fit", 1000);
+  const int part = 0;
+  time.begin(&part, "cut", std::nullopt, 0);
+  time.advance(&part, 0.1);
+  CHECK_FALSE(time.knows_pace(1));
+  time.end(&part, 10);
+  CHECK(time.knows_pace(10));
+  // The machine is four times as fast as the plan, but the first of 200 steps takes five seconds.
+  time.begin(&part, "fit", std::nullopt, 10);
+  time.advance(&part, 0.005);
+  CHECK(time.seconds(15).value_or(-1) == Approx(250).epsilon(0.6));
+}

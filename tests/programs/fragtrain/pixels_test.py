@@ -2,6 +2,7 @@
 """Masks, strokes and outlines give a classifier of pixels, its maps, and shares with intervals."""
 
 import csv
+import itertools
 import json
 import os
 import re
@@ -14,6 +15,7 @@ import numpy as np
 import samples
 import tifffile
 from PIL import Image, ImageDraw
+from scipy.ndimage import gaussian_filter
 
 from programs import program
 
@@ -203,6 +205,8 @@ def check_strokes():
     assert "with filters and patches" in str(record["choices"])
     said = json.loads(program("fragtrain", "predict", "sparse", "set/test/images", "--json"))
     assert "untested" in said["warnings"][0]
+    chosen = {one["topic"]: one["chosen"] for one in record["choices"]}
+    assert chosen["smoothing"] == "0.0 px", "the preview is not smoothed either"
 
     Path("drawn/images/s1.png").unlink()
     alone = auto("drawn/images", "alone", "--from", "encoder")
@@ -278,6 +282,19 @@ def check_glass_hides_nothing():
         save(f"on-glass/own{edge}.png", on_glass(specimen(128, 128)[0], edge=edge)[0])
     rows = json.loads(program("fragtrain", "predict", "slides.model", "on-glass", "--json"))
     assert [one["unfamiliar"] > 1 for one in rows["images"]] == [True, True, False, False], rows
+
+
+def check_exchanged_colours():
+    image = np.array(Image.open(Path(os.environ["FRAG_SKIMAGE_DATA"], "ihc.png")))[..., :3]
+    is_brown = gaussian_filter(image[..., 0] - image[..., 2].astype(float), 6) > 20
+    for y, x in itertools.product((0, 256), repeat=2):
+        save(f"stained/images/{y}-{x}.png", image[y : y + 256, x : x + 256])
+        save(f"stained/masks/{y}-{x}.png", is_brown[y : y + 256, x : x + 256].astype("u1"))
+    auto("stained", "stained.model", "--per", "pixel", "--from-scratch")
+    save("exchanged/no.png", image)
+    save("exchanged/yes.png", image[..., ::-1])
+    rows = json.loads(program("fragtrain", "predict", "stained.model", "exchanged", "--json"))
+    assert [one["unfamiliar"] > 1 for one in rows["images"]] == [False, True], rows
 
 
 def check_refusal_before_the_cut():
@@ -363,3 +380,4 @@ with tempfile.TemporaryDirectory() as work:
     check_published_layout()
     check_printed_commands()
     check_glass_hides_nothing()
+    check_exchanged_colours()

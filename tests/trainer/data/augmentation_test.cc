@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/data/augmentation.h"
 
+#include <algorithm>
+#include <array>
 #include <catch2/catch.hpp>
 #include <cmath>
 #include <set>
@@ -46,7 +48,7 @@ double deviation_of(const Image& image) {
 TEST_CASE("an augmentation survives its text form") {
   for (const char* text :
        {"none", "turns", "mirror,rotate", "light:0.2", "turns,rotate,light:0.3,blur:1.5,noise:0.01",
-        "colour:0.1,erase:0.5", "alternate,shift:3"}) {
+        "colour:0.1,erase:0.5", "alternate,shift:3", "contrast:0.7,degrade:1"}) {
     CHECK(to_text(parse_augmentation(text)) == text);
   }
   CHECK(to_text(parse_augmentation(" noise , turns,blur")) == "turns,blur:1,noise:0.05");
@@ -92,6 +94,48 @@ TEST_CASE("light changes a grey level by at most its strength") {
     CHECK(deviation_of(image) == 0);
     CHECK(std::abs(mean_of(image) - 200) <= 0.2 * 127.5 + 0.2 * 72.5 + 1);
   }
+}
+
+TEST_CASE("contrast often falls to a third or rises threefold, and keeps the order of levels") {
+  Image image(2, 1, 1);
+  image.row(0)[0] = 113;
+  image.row(0)[1] = 143;
+  int flat = 0, steep = 0;
+  for (std::uint64_t seed = 0; seed < 1000; ++seed) {
+    const Image other = changed(image, {.contrast = 0.7}, seed);
+    const int step = other.row(0)[1] - other.row(0)[0];
+    REQUIRE(step >= 0);
+    flat += step <= 10;
+    steep += step >= 90;
+  }
+  // A factor of three lies 1.57 deviations from none, and is exceeded by 6 % on each side.
+  CHECK(flat == Approx(60).margin(30));
+  CHECK(steep == Approx(60).margin(30));
+}
+
+TEST_CASE("the contrast of 16 bits changes like an exposure, so black stays black") {
+  Image image(3, 1, 1, 16);
+  std::ranges::copy(std::array<std::uint16_t, 3>{0, 1000, 2000}, image.row16(0));
+  std::set<int> levels;
+  for (std::uint64_t seed = 0; seed < 50; ++seed) {
+    const Image other = changed(image, {.contrast = 0.7}, seed);
+    CHECK(other.row16(0)[0] == 0);
+    CHECK(other.row16(0)[2] == Approx(2 * other.row16(0)[1]).margin(1));
+    levels.insert(other.row16(0)[1]);
+  }
+  CHECK(*levels.begin() < 500);
+  CHECK(*levels.rbegin() > 2000);
+}
+
+TEST_CASE("degrade blurs a quarter of the fragments, and gives noise to a quarter") {
+  const Image grainy = noise_image(32, 32, 1, 1);
+  int blurred = 0, noisy = 0;
+  for (std::uint64_t seed = 0; seed < 400; ++seed) {
+    blurred += deviation_of(changed(grainy, {.degrade = 1}, seed)) < 0.9 * deviation_of(grainy);
+    noisy += deviation_of(changed(grey_square(128), {.degrade = 1}, seed)) > 0;
+  }
+  CHECK(blurred == Approx(90).margin(35));
+  CHECK(noisy == Approx(100).margin(35));
 }
 
 TEST_CASE("noise has mean 0 and a deviation of at most its strength") {

@@ -4,6 +4,7 @@
 #include <array>
 #include <catch2/catch.hpp>
 #include <memory>
+#include <regex>
 
 #include "libfrag/base/random.h"
 
@@ -29,6 +30,10 @@ Trial trial_of_maps(const std::vector<std::array<double, 4>>& images) {
 
 Verdict judged_images(const std::vector<std::array<double, 4>>& images) {
   return judge(trial_of_maps(images));
+}
+
+std::string unwrapped(const std::string& text) {
+  return std::regex_replace(text, std::regex("\\s+"), " ");
 }
 
 }  // namespace
@@ -61,6 +66,17 @@ TEST_CASE("strokes leave the shares untested", "[map_measures]") {
   CHECK_THAT(format_verdict(verdict), Catch::Contains("Area fractions are untested"));
   CHECK(grade_of(verdict).name == std::string("doubtful"));
   CHECK(to_json(judged_images({}))["mean_iou"].is_null());
+}
+
+TEST_CASE("a test on strokes grades the labelled pixels, and not the maps", "[map_measures]") {
+  const double wrong = GENERATE(0, 2);
+  const Verdict verdict = judged_images(std::vector(3, std::array{5 - wrong, wrong, 0.0, 5.0}));
+  CHECK(grade_of(verdict).name == std::string(wrong > 0 ? "weak" : "doubtful"));
+  CHECK_THAT(unwrapped(format_verdict(verdict)),
+             Catch::Contains("hole maps are untested") &&
+                 Catch::Contains("On the labelled pixels, the mean IoU") &&
+                 Catch::Contains("cheapest test is a point count") &&
+                 !Catch::Contains("maps have") && !Catch::Contains("maps look"));
 }
 
 TEST_CASE("maps get the warnings that all tasks share", "[map_measures]") {

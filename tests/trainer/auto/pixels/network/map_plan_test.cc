@@ -50,3 +50,20 @@ TEST_CASE("the results of a quorum have the fragments of one machine", "[map_pla
       plan_map_job({.scale = {2, 160}, .from = "", .steps = 1200, .workforce = {workers}}, "maps"),
       Catch::Contains("rounds = " + rounds + "\n") && Catch::Contains("count = " + count + "\n"));
 }
+
+TEST_CASE("levels vary widely, unless they tell the classes apart", "[map_plan]") {
+  MapJob job{.scale = {1, 160}, .from = "", .steps = 1000, .workforce = {GENERATE(1, 4)}};
+  CHECK_THAT(plan_map_job(job, "maps"), Catch::Contains("contrast,degrade"));
+  job.keeps_levels = job.pastes = true;
+  CHECK_THAT(plan_map_job(job, "maps"),
+             Catch::Contains("light") && Catch::Contains("stain") && !Catch::Contains("contrast"));
+}
+
+TEST_CASE("each optimiser of pixels gets its own learning rate", "[map_plan]") {
+  MapJob job{.scale = {1, 160}, .from = "", .steps = 1000, .share_of_rate = 0.5, .workforce = {1}};
+  CHECK_THAT(plan_map_job(job, "maps"),
+             Catch::Contains("muon") && Catch::Contains("learning_rate = 0.01\n"));
+  job.workforce = {4};
+  CHECK_THAT(plan_map_job(job, "maps"),
+             !Catch::Contains("muon") && Catch::Contains("learning_rate = 0.0005\n"));
+}
