@@ -31,7 +31,8 @@ enum class Purpose : std::uint64_t {
   stain,
   contrast,
   defocus,
-  grain
+  grain,
+  dye
 };
 
 SplitMix64 stream_for(std::uint64_t seed, Purpose purpose) {
@@ -176,12 +177,16 @@ void change_light(Image& pixels, double strength, const LevelRange& range, Split
 }
 
 // Levels of 16 bits are counts of a camera, which the exposure multiplies. Those of 8 bits were
-// spread by an operator, who keeps the usual level of the specimen within the range.
-void change_contrast(Image& pixels, double strength, SplitMix64 stream) {
-  constexpr double kOfGamma = 0.4, kOfBrightness = 40;  // deviations, per unit of the strength
+// spread by an operator, who keeps the usual level of the specimen within the range. The ratio of
+// two dyes may tell the classes apart, so each departs only a little from the factor of all.
+void change_contrast(Image& pixels, double strength, SplitMix64 stream, SplitMix64 of_dye) {
+  // Deviations, per unit of the strength.
+  constexpr double kOfGamma = 0.4, kOfBrightness = 40, kOfDye = 0.15;
   const double factor = std::exp(strength * drawn_normal(stream));
-  if (pixels.bits() == 16)
-    return change_levels(pixels, [&](double value) { return factor * value; });
+  if (pixels.bits() == 16) {
+    const double own = std::exp(kOfDye * strength * drawn_normal(of_dye));
+    return change_levels(pixels, [&](double value) { return own * factor * value; });
+  }
   const double gamma = std::exp(kOfGamma * strength * drawn_normal(stream));
   const double shift = kOfBrightness * strength * drawn_normal(stream);
   const auto bent = [gamma](double value) { return 255 * std::pow(value / 255, gamma); };
@@ -321,7 +326,8 @@ void change_together(Image& pixels, const Augmentation& augmentation, std::uint6
   if (augmentation.degrade > 0 && grain.below(kDegradedOneIn) == 0)
     add_noise(pixels, augmentation.degrade / 10, range, grain);
   if (augmentation.contrast > 0)
-    change_contrast(pixels, augmentation.contrast, stream_for(own_seed, Purpose::contrast));
+    change_contrast(pixels, augmentation.contrast, stream_for(seed, Purpose::contrast),
+                    stream_for(own_seed, Purpose::dye));
   if (augmentation.light > 0)
     change_light(pixels, augmentation.light, range, stream_for(own_seed, Purpose::light));
   if (augmentation.noise > 0)

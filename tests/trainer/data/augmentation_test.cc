@@ -127,6 +127,18 @@ TEST_CASE("the contrast of 16 bits changes like an exposure, so black stays blac
   CHECK(*levels.rbegin() > 2000);
 }
 
+TEST_CASE("a wide contrast keeps the ratio of two dyes") {
+  Image image(1, 1, 2, 16);
+  std::fill_n(image.row16(0), 2, std::uint16_t{2000});
+  int distorted = 0;
+  for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    const Image other = changed(image, {.contrast = 0.7}, seed);
+    const auto [low, high] = std::minmax(other.row16(0)[0], other.row16(0)[1]);
+    distorted += high > 1.5 * low;
+  }
+  CHECK(distorted < 6);
+}
+
 TEST_CASE("degrade blurs a quarter of the fragments, and gives noise to a quarter") {
   const Image grainy = noise_image(32, 32, 1, 1);
   int blurred = 0, noisy = 0;
