@@ -284,17 +284,17 @@ def check_glass_hides_nothing():
     assert [one["unfamiliar"] > 1 for one in rows["images"]] == [True, True, False, False], rows
 
 
-def check_exchanged_colours():
+def check_changed_colours():
     image = np.array(Image.open(Path(os.environ["FRAG_SKIMAGE_DATA"], "ihc.png")))[..., :3]
     is_brown = gaussian_filter(image[..., 0] - image[..., 2].astype(float), 6) > 20
     for y, x in itertools.product((0, 256), repeat=2):
         save(f"stained/images/{y}-{x}.png", image[y : y + 256, x : x + 256])
         save(f"stained/masks/{y}-{x}.png", is_brown[y : y + 256, x : x + 256].astype("u1"))
     auto("stained", "stained.model", "--per", "pixel", "--from-scratch")
-    save("exchanged/no.png", image)
-    save("exchanged/yes.png", image[..., ::-1])
+    for i, pixels in enumerate((image, image[..., ::-1], 255 - image)):
+        save(f"exchanged/{i}.png", pixels)
     rows = json.loads(program("fragtrain", "predict", "stained.model", "exchanged", "--json"))
-    assert [one["unfamiliar"] > 1 for one in rows["images"]] == [False, True], rows
+    assert [one["unfamiliar"] > 1 for one in rows["images"]] == [False, True, True], rows
 
 
 def check_refusal_before_the_cut():
@@ -380,4 +380,4 @@ with tempfile.TemporaryDirectory() as work:
     check_published_layout()
     check_printed_commands()
     check_glass_hides_nothing()
-    check_exchanged_colours()
+    check_changed_colours()

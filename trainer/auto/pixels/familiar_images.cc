@@ -5,6 +5,7 @@
 #include <array>
 #include <cmath>
 #include <iterator>
+#include <span>
 
 #include "libfrag/base/scattered.h"
 #include "libfrag/image/convert.h"
@@ -18,8 +19,34 @@ namespace {
 struct ImageChange {
   double magnification = 1;
   bool exchanges_colours = false;  // red and blue, as in an array of OpenCV
+  bool inverts = false;
+  double gamma = 1;
 };
-constexpr std::array<ImageChange, 3> kImageChanges{{{0.5}, {2}, {1, true}}};
+constexpr std::array<ImageChange, 6> kImageChanges{{{.magnification = 0.5},
+                                                    {.magnification = 2},
+                                                    {.exchanges_colours = true},
+                                                    {.inverts = true},
+                                                    {.gamma = 0.5},
+                                                    {.gamma = 2}}};
+
+// False if the change would leave it as it is.
+bool change_levels(Image& image, const ImageChange& change) {
+  const double white = (1 << image.bits()) - 1;
+  const auto bend = [&]<class Level>(Level* row) {
+    for (Level& level :
+         std::span(row, static_cast<std::size_t>(image.width() * image.channels()))) {
+      const double share = std::pow(level / white, change.gamma);
+      level = static_cast<Level>(std::lround(white * (change.inverts ? 1 - share : share)));
+    }
+  };
+  for (std::int64_t y = 0; y < image.height() && (change.inverts || change.gamma != 1); ++y)
+    image.bits() == 8 ? bend(image.row(y)) : bend(image.row16(y));
+  if (!change.exchanges_colours) return true;
+  if (image.channels() != 3) return false;
+  const std::array channels{channel_of(image, 2), channel_of(image, 1), channel_of(image, 0)};
+  image = join_channels(channels);
+  return channels[0].packed() != channels[2].packed();
+}
 
 // At most one tile, which shows the window's place at that magnification.
 Image magnified(const DecodedSource& pixels, const Box& window, double factor) {
@@ -36,22 +63,23 @@ Image magnified(const DecodedSource& pixels, const Box& window, double factor) {
   return resize_area(mirrored_part(pixels, box), times(width, factor), times(height, factor));
 }
 
-BlocksBySource changed_blocks(const FamiliarImages& known, const ImageChange& change) {
+// For each of the kImageChanges.
+std::vector<BlocksBySource> changed_blocks(const FamiliarImages& known) {
   std::vector<Window> some;
-  BlocksBySource blocks;
+  BlocksBySource none;
   for (const std::uint64_t i : scattered(known.windows.size(), known.changed_windows))
-    blocks[some.emplace_back(known.windows[i]).source];
-  known.images.for_each(sources_of(some), nullptr, "describe", [&](const Picture& picture) {
-    for (const Window& window : some) {
-      if (window.source != picture.source) continue;
-      Image seen = magnified(*picture.pixels, window.box, change.magnification);
-      if (change.exchanges_colours) {
-        if (seen.channels() != 3) return;
-        seen = join_channels(
-            std::array{channel_of(seen, 2), channel_of(seen, 1), channel_of(seen, 0)});
+    none[some.emplace_back(known.windows[i]).source];
+  std::vector blocks(kImageChanges.size(), none);
+  known.images.for_each(sources_of(some), nullptr, "changes", [&](const Picture& picture) {
+    for (std::size_t i = 0; i < kImageChanges.size(); ++i) {
+      const ImageChange& change = kImageChanges[i];
+      for (const Window& window : some) {
+        if (window.source != picture.source || (change.gamma != 1 && !known.minds_gamma)) continue;
+        Image seen = magnified(*picture.pixels, window.box, change.magnification).clone();
+        if (!change_levels(seen, change)) continue;
+        std::ranges::copy(known.describe({std::move(seen), {}}),
+                          std::back_inserter(blocks[i].at(window.source)));
       }
-      std::ranges::copy(known.describe({std::move(seen), {}}),
-                        std::back_inserter(blocks.at(window.source)));
     }
   });
   return blocks;
@@ -74,8 +102,7 @@ std::optional<PixelFamiliarity> learn_familiarity(const FamiliarImages& known) {
   if (!made) return made;
   made->looks = known.looks;
   fit_means(*made, all);
-  for (const ImageChange& change : kImageChanges)
-    fit_change(*made, all, in_folds(changed_blocks(known, change)));
+  for (const BlocksBySource& one : changed_blocks(known)) fit_change(*made, all, in_folds(one));
   return made;
 }
 

@@ -27,6 +27,7 @@ struct FamiliarImages {
   // The blocks of an image of at most one tile, on any thread.
   std::function<std::vector<DescribedBlock>(const DecodedSource&)> describe;
   std::uint64_t changed_windows = 0;  // that show each change; only their mean is needed
+  bool minds_gamma = true;            // false if the model has learned to ignore it
   std::uint64_t seed = 1;
 };
 

@@ -63,7 +63,7 @@ class PixelLearner {
     draw_sample();
     PixelCandidate chosen{.scale = scales_.empty() ? std::nullopt : std::optional<std::size_t>(0)};
     made_.smoothing = kSmoothings[smoothing().index];
-    double worth_of_levels = 0;
+    std::optional<double> worth_of_levels;
     if (folds_ > 1) {
       const PixelContest contest = try_candidates(sample_, folds_, task_.seed);
       chosen = contest.candidates[contest.best()];

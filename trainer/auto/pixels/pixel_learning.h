@@ -25,9 +25,9 @@ struct PixelTask {
 struct PixelsLearned {
   PixelClassifier classifier;  // fitted to all images
   PixelTest test;
-  std::vector<Window> windows;  // that it has learned from, and was tested on
-  double seconds = 0;           // that were planned for it
-  double worth_of_levels = 0;   // as in PixelContest; 0 if nothing could be held out
+  std::vector<Window> windows;              // that it has learned from, and was tested on
+  double seconds = 0;                       // that were planned for it
+  std::optional<double> worth_of_levels{};  // as in PixelContest, if images could be held out
 };
 
 // Tells what it would learn from and choose among, and learns nothing. Returns its seconds.

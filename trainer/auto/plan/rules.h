@@ -182,5 +182,7 @@ inline constexpr double kShareBeforeTest = 0.55, kRateAfterTest = 0.7;
 inline constexpr double kShareOfWarmStart = 0.4;
 // The pixels of its input that test it, and those that describe its training images.
 inline constexpr double kMostTestedPixels = 50e6, kMostDescribedPixels = 12e6;
+// To learn how changed images look, from a sample of limited size.
+inline constexpr double kSecondsOfChanges = 15;
 
 }  // namespace frag::trainer

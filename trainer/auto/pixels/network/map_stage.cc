@@ -73,6 +73,16 @@ Verdict judge_after(const Trial& trial, const Verdict& earlier, bool with_sample
   return verdict;
 }
 
+void tell_levels(bool are_kept, std::optional<double> worth) {
+  const std::string why = worth ? "without them, a classifier loses " +
+                                      format_fixed(std::max(0.0, *worth), 2) + " of its mean IoU"
+                                : "one image cannot show whether the classes need them";
+  tell_choice({"levels",
+               are_kept ? "a network may rely on brightness and contrast"
+                        : "a network learns to ignore brightness and contrast",
+               why + (are_kept ? "; keep the settings of your microscope" : "")});
+}
+
 void tell_contest(const NetworkContest& contest) {
   std::string figures = "the classifier before it was tested on other images";
   if (const auto ious = contest.ious()) {
@@ -110,7 +120,7 @@ bool can_begin_unet(const Pretrained& weights) {
 MapStage::MapStage(const MapTask& task)
     : task_(task),
       key_(sha256_hex(Json{task.images.catalog().id(), task.images.data().groups,
-                           task.images.sources(), task.seconds, task.seed,
+                           task.images.sources(), task.seconds, task.has_time, task.seed,
                            task.named != nullptr ? task.named->digest : "", task.from_scratch,
                            task.grid != nullptr}
                           .dump())),
@@ -143,6 +153,10 @@ std::unique_ptr<MapStage> MapStage::consider(const MapTask& task) {
     return nullptr;
   }
   return continues || stage->choose_start() ? std::move(stage) : nullptr;
+}
+
+bool MapStage::keeps_levels() const {
+  return learned_->worth_of_levels.value_or(1) >= kIouOfTellingLevels;
 }
 
 bool MapStage::is_of_slides() const {
@@ -338,6 +352,7 @@ double MapStage::plan(double seconds_before) {
   expect_phase("judge", held_.empty() ? 0 : to_test);
   expect_phase("refining", (1 - first) * to_train);
   expect_phase("describe", to_describe);
+  expect_phase("changes", std::min(kSecondsOfChanges, area_.pixels * kSecondsOfPixel));
   return to_train + to_test + to_describe;
 }
 
@@ -387,11 +402,7 @@ NetworkJob MapStage::job_on(const std::vector<std::uint32_t>& sources, MapJob jo
 std::optional<NetworkJob> MapStage::hold_out() {
   if (task_.grid != nullptr) tell_workers(*task_.grid);
   plan(learned_->seconds);
-  tell_choice({"levels", keeps_levels() ? "varied only a little" : "varied widely",
-               "if brightness and contrast vary as between microscopes, the filters lose " +
-                   format_fixed(std::max(0.0, learned_->worth_of_levels), 2) +
-                   " of their mean IoU" +
-                   (keeps_levels() ? ", so keep the settings of your microscope" : "")});
+  tell_levels(keeps_levels(), learned_->worth_of_levels);
   if (was_stopped()) expect_phase("training", 0);
   if (was_stopped() || held_.empty()) return std::nullopt;
   const MapJob job{.from = from_,
@@ -437,7 +448,8 @@ PixelClassifier MapStage::delivered(const std::string& weights) const {
   made.card.dataset = origin_of(catalog);
   made.card.files = training_files(*task_.images.data().folder, task_.images.sources());
   made.pack(Precision::full);
-  made.familiarity = familiarity_of(made.network.value(), task_.images, windows_, task_.seed);
+  made.familiarity =
+      familiarity_of(made.network.value(), task_.images, windows_, keeps_levels(), task_.seed);
   return made;
 }
 
@@ -453,7 +465,7 @@ Trial MapStage::without_held(const Trial& trial) const {
 
 void MapStage::keep_classifier() const {
   PixelsLearned& learned = *learned_;
-  for (const char* phase : {"refining", "describe"}) expect_phase(phase, 0);
+  for (const char* phase : {"refining", "describe", "changes"}) expect_phase(phase, 0);
   const double left = task_.seconds - learned.seconds -
                       std::min(kShareBeforeTest * task_.seconds,
                                scale_.seconds_of_steps(kShareBeforeTest * steps_));

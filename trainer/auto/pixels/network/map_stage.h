@@ -16,7 +16,6 @@
 #include "trainer/auto/pixels/network/map_plan.h"
 #include "trainer/auto/pixels/network/tested_network.h"
 #include "trainer/auto/pixels/pixel_learning.h"
-#include "trainer/auto/plan/rules.h"
 #include "trainer/auto/task/task.h"
 
 namespace frag::trainer {
@@ -67,7 +66,7 @@ class MapStage final : public NetworkStage {
 
   bool was_stopped() const { return tested_ && tested_->key == key_; }  // after its first job
   bool is_warm() const { return tested_ && (!was_stopped() || tested_->is_warm); }
-  bool keeps_levels() const { return learned_->worth_of_levels >= kIouOfTellingLevels; }
+  bool keeps_levels() const;
   bool is_of_slides() const;
   bool continues_earlier();
   const char* obstacle_to(const TestedNetwork& earlier, const ModelCard& card);

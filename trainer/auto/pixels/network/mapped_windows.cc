@@ -61,7 +61,8 @@ std::vector<double> mapped_areas(Network& network, const LabelledImages& images,
 }
 
 std::optional<PixelFamiliarity> familiarity_of(Network& network, const LabelledImages& images,
-                                               std::vector<Window> windows, std::uint64_t seed) {
+                                               std::vector<Window> windows, bool minds_gamma,
+                                               std::uint64_t seed) {
   constexpr double kFinerBlocks = 16;  // its many features need more examples than filters do
   windows = windows_for(network, std::move(windows), kMostDescribedPixels);
   const std::int64_t shrink = network.card().shrink;
@@ -102,6 +103,7 @@ std::optional<PixelFamiliarity> familiarity_of(Network& network, const LabelledI
                             .looks = of_all.table(network.card().classes.size()),
                             .describe = describe,
                             .changed_windows = 24 * static_cast<std::uint64_t>(shrink),
+                            .minds_gamma = minds_gamma,
                             .seed = seed});
 }
 

@@ -27,6 +27,7 @@ std::vector<double> mapped_areas(Network& network, const LabelledImages& images,
 
 // Describes some of these windows by the network's first stages.
 std::optional<PixelFamiliarity> familiarity_of(Network& network, const LabelledImages& images,
-                                               std::vector<Window> windows, std::uint64_t seed);
+                                               std::vector<Window> windows, bool minds_gamma,
+                                               std::uint64_t seed);
 
 }  // namespace frag::trainer
