@@ -61,7 +61,8 @@ function share_row({ name, share, interval, um2, um2_interval }) {
 }
 
 function show_shares(found) {
-  const notes = (with_notices(found)?.notes ?? []).filter(({ kind }) => kind !== "unfinished_count");
+  const told = with_notices(found)?.notes ?? [];
+  const notes = told.filter(({ kind }) => kind !== "unfinished_count");
   const parts = count.result.regions ? "regions" : "images";
   const text = found
     ? `From ${count_of(found.points, "point")}, with 95\u00a0% intervals for these ${parts} ` +

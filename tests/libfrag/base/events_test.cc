@@ -57,7 +57,7 @@ TEST_CASE("a whole run speaks during work that counts nothing, and ends with 1 i
     const Progress silent("think", 0, "");
     const Event spoken = first.get_future().get();
     CHECK(spoken.progress.fraction.value_or(1) < 0.5);
-    CHECK(spoken.progress.seconds_left == 1e6);
+    CHECK_FALSE(spoken.progress.seconds_left);  // the plan alone is no estimate
     if (fails) throw Error(Errc::io, "the disk is full");
   } catch (const Error&) {
     CHECK(fails);

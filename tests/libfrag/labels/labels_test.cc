@@ -161,7 +161,7 @@ TEST_CASE("a single class and folders without images give notes") {
   write_files(dir, {"smears/blast/1.png", "smears/lymph/1.png", "smears/lymph/2.png"});
   const auto notes = scan_sources(dir.path(), {}).notes;
   REQUIRE(notes.size() == 1);
-  CHECK(notes[0] == "all images are of one class, \"smears\"");
+  CHECK(notes[0].text() == "all images are of one class, \"smears\"");
   CHECK(scan_sources(dir / "smears", {}).notes.empty());
   std::filesystem::create_directory(dir / "smears" / "none");
   write_files(dir, {"smears/texts/a.txt"});

@@ -128,8 +128,8 @@ TEST_CASE("the contrast of 16 bits changes like an exposure, so black stays blac
 }
 
 TEST_CASE("a wide contrast keeps the ratio of two dyes") {
-  Image image(1, 1, 2, 16);
-  std::fill_n(image.row16(0), 2, std::uint16_t{2000});
+  Image image(1, 1, 3, 16);
+  std::fill_n(image.row16(0), 3, std::uint16_t{2000});
   int distorted = 0;
   for (std::uint64_t seed = 0; seed < 200; ++seed) {
     const Image other = changed(image, {.contrast = 0.7}, seed);
