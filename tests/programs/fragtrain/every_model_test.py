@@ -253,7 +253,7 @@ def check_kind_of_pixels(kind):
     for folder, pattern in ("maps", "*.labels.png"), ("outlines", "*.geojson"):
         assert len(list(Path(f"{kind}.{folder}").glob(pattern))) == len(shares) == 3
     with warnings.catch_warnings(action="ignore"):
-        in_python = [one.shares["rough"] for one in libfrag.predict(kind, "unseen/images")]
+        in_python = [one.fractions["rough"] for one in libfrag.predict(kind, "unseen/images")]
     assert np.allclose(in_python, shares, atol=1e-3)
     for option in ("--fragments", "tiles.csv"), ("--angles", 45), ("--tile", 16):
         assert option[0] in fragtrain("predict", kind, "unseen/images", *option, status=2)
@@ -273,8 +273,8 @@ def check_kind_of_pixels(kind):
         status = 3 if form in ("onnx", "torchscript") and not is_network else 0
         program("fragtrain", "export", kind, "--to", form, "-o", f"exported.{form}", status=status)
     assert (mapped("exported.safetensors") == shares).all()
-    again = "auto", "phases", "--from", kind, "--minutes", 0.5, "--dry-run", *NAMED
-    said = fragtrain(*again, "-o", f"{kind}.again", status=0 if is_network else 2)
+    again = "auto", "phases", "--from", kind, "--minutes", 2, "--dry-run", *NAMED
+    said = fragtrain(*again, "-o", f"{kind}.again", status=0 if is_network else 3)
     assert (f"begins with {kind}" if is_network else "pixel") in said, said
     print(f"{kind}: every command takes it, or says why not", flush=True)
 
@@ -282,6 +282,7 @@ def check_kind_of_pixels(kind):
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
     os.environ.update(XDG_CACHE_HOME=work, PATH=BIN + os.pathsep + os.environ["PATH"])
+    os.environ["HF_HUB_OFFLINE"] = "1"
     shutil.unpack_archive(STORED)
     write_phases("phases", range(6))
     write_phases("unseen", range(10, 13))

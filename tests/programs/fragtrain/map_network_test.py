@@ -89,7 +89,9 @@ def check_maps():
     familiar = json.loads(run("fragtrain predict model new/images --json"))["images"]
     assert sum(one["unfamiliar"] > 1 for one in familiar) <= 1, familiar
     tensors, card = read_safetensors(Path("model/weights.safetensors"))
-    assert card["pixels"]["scales"] == 2, "it knows half and twice the magnification"
+    # It knows two magnifications and the inversion, and two gammas unless it has learned them.
+    ignores_levels = "learns to ignore" in record_of("model")[1]["levels"]["chosen"]
+    assert card["pixels"]["scales"] == (3 if ignores_levels else 5)
     whole = probabilities_by(tensors, card)(image)
     is_rough = np.array(Image.open("maps/own.png.labels.png")) == 1
     assert np.mean((whole[0] > 0.5) == is_rough) > 0.999
