@@ -110,7 +110,7 @@ def strokes(folder: Path) -> None:
 
 
 def on_grid(folder: Path) -> None:
-    """The plan of one machine on four workers: one from pip, one slow, and one that is killed."""
+    """Ten minutes of steps on four workers: one from pip, one slow, and one that is killed."""
     from pip_workers import PipWorker
     from services import until
     from standing_grid import StandingGrid, ask
