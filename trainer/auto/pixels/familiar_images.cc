@@ -75,7 +75,7 @@ std::vector<BlocksBySource> changed_blocks(const FamiliarImages& known) {
       const ImageChange& change = kImageChanges[i];
       for (const Window& window : some) {
         if (window.source != picture.source || (change.gamma != 1 && !known.minds_gamma)) continue;
-        Image seen = magnified(*picture.pixels, window.box, change.magnification).clone();
+        Image seen = magnified(*picture.pixels, window.box, change.magnification);
         if (!change_levels(seen, change)) continue;
         std::ranges::copy(known.describe({std::move(seen), {}}),
                           std::back_inserter(blocks[i].at(window.source)));
