@@ -10,7 +10,7 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
-#include "libfrag/image/connected_regions.h"
+#include "libfrag/image/objects/connected_regions.h"
 
 namespace frag::trainer::studies {
 

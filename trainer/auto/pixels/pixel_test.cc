@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "libfrag/base/scattered.h"
-#include "libfrag/image/connected_regions.h"
+#include "libfrag/image/objects/connected_regions.h"
 #include "libfrag/report/on_screen.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/evaluation/verdict/wording.h"

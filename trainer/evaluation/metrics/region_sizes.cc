@@ -5,7 +5,7 @@
 #include <cmath>
 #include <numbers>
 
-#include "libfrag/image/connected_regions.h"
+#include "libfrag/image/objects/connected_regions.h"
 
 namespace frag::trainer {
 

@@ -8,7 +8,7 @@
 #include <numbers>
 
 #include "libfrag/base/random.h"
-#include "libfrag/image/connected_regions.h"
+#include "libfrag/image/objects/connected_regions.h"
 #include "trainer/evaluation/verdict/size_verdict.h"
 
 namespace frag::trainer {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/image/connected_regions.h"
+#include "libfrag/image/objects/connected_regions.h"
 
 #include <algorithm>
 #include <array>
