@@ -48,7 +48,7 @@ int main(int argc, char** argv) {
   frag::cli::pass_on_trainer_commands(program, {"doctor", "report"},
                                       [] { return frag::installed_program("fragtrain"); });
   program.group_commands("to make and use a classifier",
-                         {"auto", "predict", "study", "count", "eval", "export"});
+                         {"auto", "predict", "measure", "study", "count", "eval", "export"});
   program.group_commands("to work by mouse, or to try it on examples",
                          {"workbench", "laboratory", "synth"});
   program.group_commands("to make a dataset", {"plan", "cut", "update", "split", "withdraw"});

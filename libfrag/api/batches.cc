@@ -44,7 +44,8 @@ std::unique_ptr<std::uint8_t[]> room_for(std::size_t bytes) {
 // Of its images and, once it has them, its masks.
 std::size_t bytes_of(const Batch& batch) {
   return pixels_in(batch) *
-         static_cast<std::size_t>(batch.channels * batch.bits / 8 + (batch.masks ? 1 : 0));
+             static_cast<std::size_t>(batch.channels * batch.bits / 8 + (batch.masks ? 1 : 0)) +
+         batch.objects.size() * sizeof(std::int32_t);
 }
 
 // Brings fragments of one dataset into one shape.
@@ -53,7 +54,9 @@ class Shaper {
   Shaper(DatasetAccess::Impl& dataset, const BatchShape& shape)
       : dataset_(dataset),
         natural_(natural_shape(dataset.catalog(), shape.edge)),
-        masks_(shape.masks) {
+        masks_(shape.masks),
+        objects_(shape.objects) {
+    if (objects_) dataset.catalog().require_objects();
     if (masks_) dataset.catalog().require_masks();
     const bool converts = shape.channels != 0 && shape.channels != natural_.channels;
     if (converts && shape.channels != 1 && shape.channels != 3)
@@ -77,6 +80,7 @@ class Shaper {
     batch.bits = natural_.bits;
     batch.pixels = room_for(bytes_of(batch));
     if (masks_) batch.masks = room_for(pixels_in(batch));
+    if (objects_) batch.objects.resize(pixels_in(batch));
     batch.classes.resize(size);
   }
 
@@ -95,16 +99,32 @@ class Shaper {
     } else {
       place(in_samples(fragment, natural_), batch.pixels.get());
     }
-    if (!masks_) return;
-    Image mask = dataset_.masks.render(id);
-    if (resizes()) mask = resize_labels(mask, batch.width, batch.height);
-    place(mask, batch.masks.get());
+    if (!masks_ && !objects_) return;
+    const Image mask = resized(dataset_.masks.render(id));
+    if (masks_) place(mask, batch.masks.get());
+    if (objects_)
+      put_objects(id, mask, batch.objects.data() + index * pixels_in(batch) / batch.size);
   }
 
  private:
   static constexpr std::int64_t kMostEdge = 8192;
 
   bool resizes() const { return natural_.edge > 0; }
+  Image resized(Image labels) const {
+    return resizes() ? resize_labels(labels, natural_.edge, natural_.edge) : std::move(labels);
+  }
+
+  void put_objects(FragmentId id, const Image& mask, std::int32_t* out) const {
+    std::array<Image, 4> bytes = dataset_.masks.render_objects(id);
+    for (Image& plane : bytes) plane = resized(std::move(plane));
+    for (std::int64_t y = 0; y < mask.height(); ++y) {
+      for (std::int64_t x = 0; x < mask.width(); ++x) {
+        std::uint32_t number = 0;
+        for (std::size_t i = bytes.size(); i-- > 0;) number = number << 8 | bytes[i].row(y)[x];
+        *out++ = mask.row(y)[x] == kUnlabelled ? -1 : static_cast<std::int32_t>(number);
+      }
+    }
+  }
 
   static void copy(const Image& pixels, const Batch& batch, std::size_t index, std::uint8_t* all) {
     if (pixels.width() != batch.width || pixels.height() != batch.height) {
@@ -122,7 +142,7 @@ class Shaper {
 
   DatasetAccess::Impl& dataset_;
   InputShape natural_;  // edge 0: fragments keep their size
-  bool masks_;
+  bool masks_, objects_;
 };
 
 SampleList share_of(const DatasetAccess::Impl& dataset, const SampleSpec& spec, std::uint64_t rank,

@@ -26,6 +26,7 @@ constexpr TrainerCommand kTrainerCommands[] = {
     {"eval", "Evaluate a run or weights file on a split and compare it with a baseline"},
     {"export", "Export a model for Python, QuPath, Fiji and others"},
     {"predict", "Classify images with a run or weights file"},
+    {"measure", "Measure the objects of numbered masks from another program"},
     {"serve", "Keep a model open, and answer the requests of a program on standard input"},
     {"study", "Compare specimens and conditions, with tables, plots and a report"},
     {"count", "Correct area fractions by points that you have named, with intervals"},

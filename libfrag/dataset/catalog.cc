@@ -63,6 +63,14 @@ Catalog::Catalog(std::string id, Tables tables)
 Catalog::Catalog(const MetadataFiles& files)
     : Catalog(sha256_hex(files.dataset_json), decode_tables(files)) {}
 
+void Catalog::require_objects() const {
+  require_masks();
+  if (recipe().labels.objects) return;
+  throw Error(Errc::usage,
+              "the masks of this dataset have only classes, and no single objects; cut it again "
+              "with --objects true");
+}
+
 void Catalog::require_masks() const {
   if (!has_masks()) throw Error(Errc::usage, without_masks_);
 }

@@ -62,6 +62,8 @@ class Catalog {
   const std::string& why_no_masks() const { return without_masks_; }
   // Errc::usage with that text.
   void require_masks() const;
+  // The same, or Errc::usage unless they keep their objects.
+  void require_objects() const;
   // Names of the splits in the order train, val, test or fold0, fold1, ...; only splits that have
   // sources.
   const std::vector<std::string>& splits() const { return splits_; }

@@ -7,6 +7,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/ground.h"
+#include "libfrag/image/objects/object_depths.h"
 #include "libfrag/image/resize.h"
 
 namespace frag {
@@ -87,7 +88,13 @@ InputShape natural_shape(const Catalog& catalog, std::int64_t edge) {
 
 const std::vector<std::string>& classes_for(const Catalog& catalog, const InputShape& shape) {
   if (shape.window == 0) return catalog.classes();
-  catalog.require_masks();
+  shape.depths ? catalog.require_objects() : catalog.require_masks();
+  if (shape.depths && catalog.mask_classes().size() > kMostClassesOfObjects)
+    throw Error(Errc::bad_input, "the labels have " +
+                                     std::to_string(catalog.mask_classes().size()) +
+                                     " classes, but a network of objects learns at most " +
+                                     std::to_string(kMostClassesOfObjects) +
+                                     ", with the background; join some of them");
   return catalog.mask_classes();
 }
 

@@ -21,6 +21,7 @@ struct InputShape {
   // For a network of pixels: it sees a square of this many pixels of the source around the centre
   // of a fragment, and learns its mask. 0: it sees the fragment itself.
   std::int64_t window = 0;
+  bool depths = false;  // that mask has the depths of objects too
 
   bool operator==(const InputShape&) const = default;
 };

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/dataset/renderer.h"
 
+#include <utility>
+
+#include "libfrag/image/objects/object_depths.h"
 #include "libfrag/image/render.h"
 
 namespace frag {
@@ -31,14 +34,42 @@ std::shared_ptr<const DecodedSource> FragmentRenderer::pixels(std::uint32_t sour
   return cache_.get(source, [this, source] { return read_source(store_, source); });
 }
 
-Image MaskRenderer::render(FragmentId id, const std::optional<TileView>& view) {
+std::shared_ptr<const DecodedSource> MaskRenderer::labels_of(FragmentId id, Form form) {
   const std::uint32_t source = store_.catalog().source_of(id);
-  const auto held = cache_.get(source, [this, source] {
-    return std::make_shared<const DecodedSource>(
-        DecodedSource{.whole = {}, .by_region = {}, .mask = store_.read_mask(source)});
+  return cache_.get(SourceCache::key(static_cast<std::uint32_t>(form), source), [&] {
+    auto held = std::make_shared<DecodedSource>();
+    if (form == Form::classes) {
+      held->mask = store_.read_mask(source);
+    } else if (MaskWithObjects read = store_.read_objects(source); form == Form::depths) {
+      held->mask = with_depths(std::move(read.mask), read.objects);
+    } else {
+      *held = {{}, {}, std::move(read.mask), std::move(read.objects)};
+    }
+    return held;
   });
+}
+
+Image MaskRenderer::render(FragmentId id, const std::optional<TileView>& view, bool depths) {
+  const auto held = labels_of(id, depths ? Form::depths : Form::classes);
   const TileView shown = view ? *view : view_of(store_.catalog(), id);
   return render_labels(*held->mask, shown.angle, shown.frame);
+}
+
+std::array<Image, 4> MaskRenderer::render_objects(FragmentId id) {
+  const auto held = labels_of(id, Form::objects);
+  const std::int64_t width = held->objects.width(), height = held->objects.height();
+  const auto [angle, frame] = view_of(store_.catalog(), id);
+  const Box box = window_of_tile(width, height, angle, frame);
+  std::vector<std::uint32_t> numbers = held->objects.numbers_in(box);
+  std::array<Image, 4> planes;
+  for (Image& plane : planes) {
+    std::string bytes;
+    for (std::uint32_t& number : numbers)
+      bytes += static_cast<char>(std::exchange(number, number >> 8));
+    const Image part = Image::from_packed(bytes, box.width, box.height, 1);
+    plane = render_labels({part, box.x, box.y, width, height}, angle, frame);
+  }
+  return planes;
 }
 
 }  // namespace frag

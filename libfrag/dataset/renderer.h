@@ -3,6 +3,7 @@
 // Renders fragments and their masks by id, from bounded caches of decoded sources.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -55,10 +56,17 @@ class MaskRenderer {
       : store_(store), cache_(image_bytes / 8) {}
 
   // A grey image with the numbers of Catalog::mask_classes(), and kUnlabelled. Errors as in
-  // SourceStore::read_mask() and Catalog::locate(). `view` replaces the fragment's own.
-  Image render(FragmentId id, const std::optional<TileView>& view = {});
+  // SourceStore::read_mask() and Catalog::locate(). `view` replaces the fragment's own. With
+  // `depths`, it has the codes of libfrag/image/objects/object_depths.h instead.
+  Image render(FragmentId id, const std::optional<TileView>& view = {}, bool depths = false);
+  // Grey images with the bytes of the number of each pixel's object, from the lowest on. They mean
+  // nothing where the mask is unlabelled. Errors as SourceStore::read_objects().
+  std::array<Image, 4> render_objects(FragmentId id);
 
  private:
+  enum class Form : std::uint32_t { classes, depths, objects };
+  std::shared_ptr<const DecodedSource> labels_of(FragmentId id, Form form);
+
   const SourceStore& store_;
   SourceCache cache_;
 };

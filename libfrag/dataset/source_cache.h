@@ -23,8 +23,11 @@ struct DecodedSource {
   std::optional<Image> whole;
   std::optional<SourcePixels> by_region;
   std::optional<LabelImage> mask{};
+  ObjectMap objects{};
 
-  std::size_t memory() const { return whole ? whole->memory() : mask ? mask->memory() : 0; }
+  std::size_t memory() const {
+    return whole ? whole->memory() : mask ? mask->memory() + objects.memory() : 0;
+  }
 };
 
 // Reads all pixels, unless the store reads the source by region. Errors as in

@@ -41,13 +41,22 @@ void SourceStore::verify_pixels(std::uint32_t source) const {
   if (knows_pixels()) require_equal_pixels(catalog().sources()[source], digest);
 }
 
-LabelImage SourceStore::read_mask(std::uint32_t source) const {
+MaskWithObjects SourceStore::read_objects(std::uint32_t source) const {
+  catalog().require_objects();
+  return read_labels(source);
+}
+
+MaskWithObjects SourceStore::read_labels(std::uint32_t source) const {
   catalog().require_masks();
   const SourceTable& sources = catalog().sources();
   const std::vector<MaskClass>& classes = sources.mask(source)->classes;
   const std::string file = read_mask_file(source);
   try {
-    LabelImage mask = LabelImage::from_bytes(file, sources.width(source), sources.height(source));
+    const std::int64_t width = sources.width(source), height = sources.height(source);
+    std::string_view of_objects;
+    LabelImage mask = catalog().recipe().labels.objects
+                          ? LabelImage::take_from(of_objects = file, width, height)
+                          : LabelImage::from_bytes(file, width, height);
     const PerLabel<std::uint64_t> areas = mask.areas();
     PerLabel<std::uint8_t> numbers;
     numbers.fill(kUnlabelled);
@@ -57,7 +66,7 @@ LabelImage SourceStore::read_mask(std::uint32_t source) const {
       if (i < classes.size()) numbers[i] = catalog().mask_number(classes[i]);
     }
     mask.renumber(numbers);
-    return mask;
+    return {std::move(mask), ObjectMap::from_bytes(of_objects, width, height)};
   } catch (const Error& error) {
     throw Error(error.code(),
                 "the mask of source " + std::string(sources.name(source)) + ": " + error.what());

@@ -11,9 +11,14 @@
 #include "libfrag/dataset/catalog.h"
 #include "libfrag/dataset/source_pixels.h"
 #include "libfrag/image/image.h"
-#include "libfrag/image/label_image.h"
+#include "libfrag/image/objects/object_map.h"
 
 namespace frag {
+
+struct MaskWithObjects {
+  LabelImage mask;
+  ObjectMap objects;  // without their classes
+};
 
 class SourceStore {
  public:
@@ -43,10 +48,15 @@ class SourceStore {
 
   // The mask of a source, with the numbers of Catalog::mask_classes(). Errors as
   // Catalog::require_masks(); Errc::bad_input names the source if its mask is damaged.
-  LabelImage read_mask(std::uint32_t source) const;
+  LabelImage read_mask(std::uint32_t source) const { return read_labels(source).mask; }
+  // The same with its objects. Errors also as Catalog::require_objects().
+  MaskWithObjects read_objects(std::uint32_t source) const;
 
   // The stored file of that mask, after checking its digest. Only for a catalogue that has masks.
   virtual std::string read_mask_file(std::uint32_t source) const = 0;
+
+ private:
+  MaskWithObjects read_labels(std::uint32_t source) const;
 };
 
 }  // namespace frag

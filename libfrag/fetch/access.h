@@ -53,6 +53,7 @@ struct ReadRequest {
   std::optional<std::uint64_t> free_turns{};
   // Each fragment gets its mask, at the same angle. Needs sources, as free turns do.
   bool masks = false;
+  bool depths = false;  // as in MaskRenderer
   // With masks: what the fragment shows instead of its own tile. Called from many threads at once;
   // may be empty.
   std::function<TileView(const Fragment& fragment)> view{};

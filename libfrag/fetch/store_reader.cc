@@ -69,7 +69,8 @@ void StoreReader::read(const SampleList& list, const ReadRequest& request,
   stream.make = [&](const StreamPlace& at, const Image& pixels) {
     ReadFragment one = started(at);
     if (request.masks)
-      one.fragment.mask = masks_.render(at.id, stream.view ? stream.view(at) : std::nullopt);
+      one.fragment.mask =
+          masks_.render(at.id, stream.view ? stream.view(at) : std::nullopt, request.depths);
     one.fragment.pixels = request.prepare ? request.prepare(one.fragment, pixels) : pixels.clone();
     return one;
   };

@@ -55,6 +55,12 @@ std::int64_t first_pixel_from(std::int64_t at, std::int64_t to, std::int64_t fro
   return to == from ? at : (2 * at * to + from - 1) / (2 * from);
 }
 
+void require_covering(bool fits, std::int64_t width, std::int64_t height) {
+  if (fits) return;
+  throw Error(Errc::bad_input, "its runs do not cover " + std::to_string(width) + "x" +
+                                   std::to_string(height) + " pixels");
+}
+
 }  // namespace
 
 LabelImage::LabelImage(std::int64_t width, std::int64_t height)
@@ -73,11 +79,22 @@ std::string LabelImage::bytes() const {
 }
 
 LabelImage LabelImage::from_bytes(std::string_view bytes, std::int64_t width, std::int64_t height) {
-  const auto require = [&](bool fits) {
-    if (fits) return;
-    throw Error(Errc::bad_input, "its runs do not cover " + std::to_string(width) + "x" +
-                                     std::to_string(height) + " pixels");
-  };
+  LabelImage labels = take_from(bytes, width, height);
+  require_covering(bytes.empty(), width, height);
+  return labels;
+}
+
+LabelImage LabelImage::filled(std::int64_t width, std::int64_t height, std::uint8_t number) {
+  LabelImage labels(width, height);
+  for (std::size_t tile = 0; tile < labels.tiles(); ++tile) {
+    const Box box = labels.box_of(tile);
+    labels.runs_[tile] = {label_run(box.width * box.height, number)};
+  }
+  return labels;
+}
+
+LabelImage LabelImage::take_from(std::string_view& bytes, std::int64_t width, std::int64_t height) {
+  const auto require = [&](bool fits) { require_covering(fits, width, height); };
   require(width / kTile * (height / kTile) <= std::ssize(bytes));  // before memory is reserved
   LabelImage labels(width, height);
   for (std::size_t tile = 0; tile < labels.tiles(); ++tile) {
@@ -93,7 +110,6 @@ LabelImage LabelImage::from_bytes(std::string_view bytes, std::int64_t width, st
     }
     labels.runs_[tile].shrink_to_fit();
   }
-  require(bytes.empty());
   return labels;
 }
 
@@ -139,6 +155,16 @@ PerLabel<std::uint64_t> LabelImage::areas() const {
     }
   }
   return areas;
+}
+
+bool LabelImage::may_have(const Box& box, const PerLabel<bool>& numbers) const {
+  const auto is_wanted = [&numbers](Run run) { return numbers[number_of_run(run)]; };
+  for (std::int64_t row = box.y / kTile; row * kTile < box.y + box.height; ++row) {
+    for (std::int64_t column = box.x / kTile; column * kTile < box.x + box.width; ++column) {
+      if (std::ranges::any_of(runs_[row * tiles_per_row() + column], is_wanted)) return true;
+    }
+  }
+  return false;
 }
 
 // Calls take(number, end) for the runs in the columns [left, right) of a row; `end` is the column
@@ -208,6 +234,16 @@ Image LabelImage::resized(std::int64_t width, std::int64_t height, const Box& bo
                  });
   }
   return numbers;
+}
+
+void for_each_row(const LabelImage& labels,
+                  const std::function<void(std::int64_t, const std::uint8_t*)>& visit) {
+  constexpr std::int64_t kRowsAtOnce = 64;
+  for (std::int64_t top = 0; top < labels.height(); top += kRowsAtOnce) {
+    const Image band =
+        labels.part({0, top, labels.width(), std::min(kRowsAtOnce, labels.height() - top)});
+    for (std::int64_t y = 0; y < band.height(); ++y) visit(top + y, band.row(y));
+  }
 }
 
 Image resize_labels(const Image& numbers, std::int64_t width, std::int64_t height) {

@@ -5,8 +5,10 @@
 // read it, or set different tiles, at the same time.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +35,9 @@ class LabelImage {
   std::string bytes() const;
   // Errc::bad_input unless the runs cover exactly an image of that size.
   static LabelImage from_bytes(std::string_view bytes, std::int64_t width, std::int64_t height);
+  // The same if other bytes follow, which remain in `bytes`.
+  static LabelImage take_from(std::string_view& bytes, std::int64_t width, std::int64_t height);
+  static LabelImage filled(std::int64_t width, std::int64_t height, std::uint8_t number);
 
   std::int64_t width() const { return width_; }
   std::int64_t height() const { return height_; }
@@ -51,6 +56,8 @@ class LabelImage {
 
   // How many pixels have each number.
   PerLabel<std::uint64_t> areas() const;
+  // False if no tile that `box` touches has one of these numbers.
+  bool may_have(const Box& box, const PerLabel<bool>& numbers) const;
   Image part(const Box& box) const;
   // The class at the centre of each pixel of an image of that size.
   Image resized(std::int64_t width, std::int64_t height) const;
@@ -67,6 +74,10 @@ class LabelImage {
   std::int64_t width_, height_;
   std::vector<std::vector<Run>> runs_;  // by tile; a run may continue in the next row
 };
+
+// Calls visit(y, numbers) for each row, and holds only a few at a time.
+void for_each_row(const LabelImage& labels,
+                  const std::function<void(std::int64_t, const std::uint8_t*)>& visit);
 
 // LabelImage::resized() for a grey image of class numbers.
 Image resize_labels(const Image& numbers, std::int64_t width, std::int64_t height);

@@ -337,17 +337,20 @@ Image render_tile(const Image& source, const Angle& angle, const TileFrame& fram
 Image render_labels(const LabelImage& labels, const Angle& angle, const TileFrame& frame) {
   const Box box = window_of_tile(labels.width(), labels.height(), angle, frame);
   const Image part = labels.part(box);
-  const SourceWindow window(part, box.x, box.y, labels.width(), labels.height());
-  const Places places(labels.width(), labels.height(), 8, angle, frame);
-  if (is_copy(window, angle, places, frame)) return render_tile(window, angle, frame);
+  return render_labels({part, box.x, box.y, labels.width(), labels.height()}, angle, frame);
+}
+
+Image render_labels(const SourceWindow& labels, const Angle& angle, const TileFrame& frame) {
+  const Places places(labels.source_width, labels.source_height, 8, angle, frame);
+  if (is_copy(labels, angle, places, frame)) return render_tile(labels, angle, frame);
 
   // Positions count from the window's corner, and are shifted so that they round to the nearest.
   const std::int64_t one = places.one();
-  const Place shift{one / 2 - box.x * one, one / 2 - box.y * one};
+  const Place shift{one / 2 - labels.x * one, one / 2 - labels.y * one};
   std::vector<Place> columns(static_cast<std::size_t>(frame.width));
   for (std::int64_t u = 0; u < frame.width; ++u) columns[u] = places.column(u) + shift;
   Image out(frame.width, frame.height, 1);
-  const NearestRows rows(part, std::move(columns));
+  const NearestRows rows(labels.pixels, std::move(columns));
   for (std::int64_t v = 0; v < frame.height; ++v) rows.copy(places.row(v), out.row(v));
   return out;
 }

@@ -75,6 +75,7 @@ Image render_tile(const Image& source, const Angle& angle, const TileFrame& fram
 // its position (px + 2^11) >> 12 and (py + 2^11) >> 12, with P = 12, or kUnlabelled if that lies
 // outside of the source. Numbers are never blended.
 Image render_labels(const LabelImage& labels, const Angle& angle, const TileFrame& frame);
+Image render_labels(const SourceWindow& labels, const Angle& angle, const TileFrame& frame);
 
 // The instruction set that this machine renders with: "AVX2".
 const char* rendering_instructions();

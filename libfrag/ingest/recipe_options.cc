@@ -151,6 +151,9 @@ void RecipeOptions::add_to(cli::Command& command,
                 "Class of all that the outlines or the values of masks leave over (default: none)");
   add_of_labels("blank",
                 "Leave out masks and slices that have only this value, such as 0, or none");
+  add_of_labels("objects",
+                "true keeps each number of the masks, or each outline, as an object of its own "
+                "(default: false)");
   add_of_labels("min_share",
                 "Leave out a fragment unless one class of the masks or outlines covers this share "
                 "of it (default: 0.5)");

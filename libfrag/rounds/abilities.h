@@ -22,6 +22,8 @@ bool runs_calls(const Abilities& worker);
 inline constexpr char kSendsBits[] = "wire=bits";
 // It measures its link if it is asked to.
 inline constexpr char kProbes[] = "probe";
+// It knows networks of objects. These are the model with that name, which 0.6.0 lacks.
+inline constexpr char kKnowsObjects[] = "objects", kModelOfObjects[] = "unet-objects";
 // It trains on images of its own, so no other worker can stand in for it.
 inline constexpr char kHasOwnData[] = "own_data";
 

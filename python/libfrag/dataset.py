@@ -59,6 +59,8 @@ class Dataset:
     masks: give the mask of each fragment instead of its label: uint8 of shape (height, width), with
         an index into `classes` for each pixel, or libfrag.UNLABELLED. Give balance="masks" too, or
         an epoch is short if a class dominates few fragments.
+    objects: as `masks`, but each pixel has the number of its object, as int32: 0 between
+        objects, and -1 without a label. The dataset must be cut with `--objects true`.
     transform: called with each image that is taken by its position. With `masks`, it is called with
         the image and the mask, and returns both.
     dataset_id: if given, only the dataset with this id is accepted.
@@ -76,7 +78,7 @@ class Dataset:
 
     # An epoch that 0.2.0 began, in which a rank has every n-th fragment of the sample.
     _strided_epoch: int | None = None
-    masks = False  # also in objects that earlier releases have pickled
+    masks = objects = False  # also in objects that earlier releases have pickled
 
     def __init__(
         self,
@@ -91,6 +93,7 @@ class Dataset:
         size: int | None = None,
         channels: int | None = None,
         masks: bool = False,
+        objects: bool = False,
         transform: Callable[..., Any] | None = None,
         dataset_id: str = "",
         cache_bytes: int = 1 << 30,
@@ -99,7 +102,7 @@ class Dataset:
         if not 0 <= rank < ranks:
             raise ValueError(f"rank {rank} is not in 0 to {ranks - 1}")
         self.rank, self.ranks = rank, ranks
-        self.masks, self.transform = masks, transform
+        self.masks, self.objects, self.transform = masks or objects, objects, transform
         self._opening = _texts(places), dataset_id, cache_bytes
         if "fold" not in sample:
             pool = {"split": split}
@@ -192,15 +195,15 @@ class Dataset:
         With `masks`, the second array has the masks, uint8 of shape (n, height, width).
         """
         wanted = positions if isinstance(positions, slice) else np.asarray(positions, np.int64)
-        return self._dataset.render(self.ids[wanted], *self._shape, self.masks)
+        return self._dataset.render(self.ids[wanted], *self._shape, self.masks, self.objects)
 
     def render(self, id: int) -> np.ndarray:
         """The image of a fragment by its id, from any split. It must have a class."""
-        return self._dataset.render(np.array([id], np.uint64), *self._shape, False)[0][0]
+        return self._dataset.render(np.array([id], np.uint64), *self._shape, False, False)[0][0]
 
     def render_mask(self, id: int) -> np.ndarray:
         """The mask of that image."""
-        return self._dataset.render(np.array([id], np.uint64), *self._shape, True)[1][0]
+        return self._dataset.render(np.array([id], np.uint64), *self._shape, True, False)[1][0]
 
     def source_of(self, id: int) -> str:
         """The name of the image that the fragment was cut from."""

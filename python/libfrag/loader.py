@@ -162,7 +162,7 @@ class _Ahead:
                     first, step, share = dataset.rank + first * dataset.ranks, dataset.ranks, (0, 1)
                 self._reader = _native.Reader(
                     dataset._dataset, dataset._sample_text(self._epoch), first, step,
-                    self._loader.batch_size, *dataset._shape, dataset.masks,
+                    self._loader.batch_size, *dataset._shape, dataset.masks, dataset.objects,
                     self._loader._threads, *share,
                 )
             batch = self._reader.next()

@@ -39,6 +39,14 @@ py::tuple arrays_of(Batch batch) {
                 .format = wide ? py::format_descriptor<std::uint16_t>::format()
                                : py::format_descriptor<std::uint8_t>::format(),
                 .shape = {batch.size, batch.height, batch.width, batch.channels}};
+  if (const std::size_t size = batch.objects.size() * sizeof(std::int32_t)) {
+    Memory objects{.bytes = std::make_unique<std::uint8_t[]>(size),
+                   .item = sizeof(std::int32_t),
+                   .format = py::format_descriptor<std::int32_t>::format(),
+                   .shape = {batch.size, batch.height, batch.width}};
+    std::memcpy(objects.bytes.get(), batch.objects.data(), size);
+    return py::make_tuple(array_of(std::move(pixels)), array_of(std::move(objects)));
+  }
   if (!batch.masks)
     return py::make_tuple(array_of(std::move(pixels)), array_of(classes).attr("view")("int64"));
   Memory masks{.bytes = std::move(batch.masks),

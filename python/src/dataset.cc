@@ -27,12 +27,13 @@ py::object draw(const Dataset& dataset, const std::string& sample, std::uint64_t
 }
 
 py::tuple render(const Dataset& dataset, const py::object& ids, std::int64_t size,
-                 std::int64_t channels, bool masks) {
+                 std::int64_t channels, bool masks, bool objects) {
   const std::vector<FragmentId> wanted = numbers_of(ids);
   Batch batch;
   {
     const py::gil_scoped_release release;
-    batch = render_batch(dataset, wanted, {.edge = size, .channels = channels, .masks = masks});
+    batch = render_batch(dataset, wanted,
+                         {.edge = size, .channels = channels, .masks = masks, .objects = objects});
   }
   return arrays_of(std::move(batch));
 }
@@ -55,17 +56,19 @@ class WorkerThreads {
 class Reader {
  public:
   Reader(const Dataset& dataset, const std::string& sample, std::uint64_t first, std::uint64_t step,
-         std::uint64_t batch, std::int64_t size, std::int64_t channels, bool masks, int threads,
-         std::uint64_t rank, std::uint64_t ranks)
-      : reader_(std::in_place, dataset,
-                BatchRequest{.spec = parse_sample(sample),
-                             .first = first,
-                             .step = step,
-                             .size = batch,
-                             .shape = {.edge = size, .channels = channels, .masks = masks},
-                             .threads = threads,
-                             .rank = rank,
-                             .ranks = ranks}) {}
+         std::uint64_t batch, std::int64_t size, std::int64_t channels, bool masks, bool objects,
+         int threads, std::uint64_t rank, std::uint64_t ranks)
+      : reader_(
+            std::in_place, dataset,
+            BatchRequest{
+                .spec = parse_sample(sample),
+                .first = first,
+                .step = step,
+                .size = batch,
+                .shape = {.edge = size, .channels = channels, .masks = masks, .objects = objects},
+                .threads = threads,
+                .rank = rank,
+                .ranks = ranks}) {}
   ~Reader() { close(); }
   Reader(const Reader&) = delete;
   Reader& operator=(const Reader&) = delete;
@@ -111,7 +114,7 @@ void add_dataset(py::module_& module) {
       .def("source_of", &Dataset::source_of);
   py::class_<Reader>(module, "Reader")
       .def(py::init<const Dataset&, const std::string&, std::uint64_t, std::uint64_t, std::uint64_t,
-                    std::int64_t, std::int64_t, bool, int, std::uint64_t, std::uint64_t>(),
+                    std::int64_t, std::int64_t, bool, bool, int, std::uint64_t, std::uint64_t>(),
            py::call_guard<py::gil_scoped_release>())
       .def("next", &Reader::next)
       .def("close", &Reader::close);

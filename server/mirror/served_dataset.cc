@@ -81,9 +81,10 @@ void ServedDataset::render(const FragmentAddress& address, Image& out) const {
   render_tile(whole, angle, frame, out);
 }
 
-Image ServedDataset::render_mask(FragmentId id, const std::optional<TileView>& view) const {
+Image ServedDataset::render_mask(FragmentId id, const std::optional<TileView>& view,
+                                 bool depths) const {
   try {
-    return masks_.render(id, view);
+    return masks_.render(id, view, depths);
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input) throw;
     disagree(catalog().source_of(id), error.what());

@@ -50,7 +50,8 @@ class ServedDataset {
   // Renders into `out`, and reallocates it if needed. Errors as pixels() and Catalog::locate().
   void render(const FragmentAddress& address, Image& out) const;
   // HttpError 503 if this host's copy of the mask is damaged; errors as MaskRenderer::render().
-  Image render_mask(FragmentId id, const std::optional<TileView>& view = {}) const;
+  Image render_mask(FragmentId id, const std::optional<TileView>& view = {},
+                    bool depths = false) const;
   // Decodes a source and compares its digest; a mismatch is recorded for disagreeing().
   void check(std::uint32_t source) const noexcept;
 

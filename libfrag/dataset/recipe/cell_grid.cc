@@ -73,6 +73,18 @@ std::int64_t CellGrid::raster_column(std::int64_t x) const {
                       placement_.original_width, raster_width_);
 }
 
+std::vector<std::int64_t> CellGrid::raster_columns() const {
+  std::vector<std::int64_t> columns(static_cast<std::size_t>(placement().width));
+  for (std::int64_t x = 0; x < placement().width; ++x) columns[x] = raster_column(x);
+  return columns;
+}
+
+std::vector<std::int64_t> CellGrid::raster_rows() const {
+  std::vector<std::int64_t> rows(static_cast<std::size_t>(placement().height));
+  for (std::int64_t y = 0; y < placement().height; ++y) rows[y] = raster_row(y);
+  return rows;
+}
+
 std::int64_t CellGrid::raster_row(std::int64_t y) const {
   return raster_pixel(y, placement_.height, placement_.region.y, placement_.region.height,
                       placement_.original_height, raster_height_);

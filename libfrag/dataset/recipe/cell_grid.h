@@ -68,6 +68,9 @@ class CellGrid {
   // The column and row of the raster that have the centre of a pixel of the image.
   std::int64_t raster_column(std::int64_t x) const;
   std::int64_t raster_row(std::int64_t y) const;
+  // The same for all columns and rows of the source.
+  std::vector<std::int64_t> raster_columns() const;
+  std::vector<std::int64_t> raster_rows() const;
 
   // The cells under the lattice of a tile, which must lie in the rotated image.
   void cells_of_tile(const Angle& angle, const TileFrame& frame, TileCells& cells) const;

@@ -192,6 +192,7 @@ void refuse_strangers(const LabelRule& rule) {
   only("blank", rule.blank.has_value(), LabelsFrom::mask);
   for (const auto& [key, is_set] : {std::pair{"rest", !rule.rest.empty()},
                                     {"region", !rule.region.empty()},
+                                    {"objects", rule.objects},
                                     {"min_share", rule.min_share != LabelRule().min_share}}) {
     if (is_set && !rule.within_sources())
       fail(key,
@@ -240,6 +241,17 @@ std::vector<std::string> named_classes(const LabelRule& rule) {
   for (const auto& [name, values] : rule.values) names.insert(name);
   if (rule.from == LabelsFrom::mask && !rule.rest.empty()) names.insert(rule.rest);
   return {names.begin(), names.end()};
+}
+
+bool is_ground(const LabelRule& rule, const std::string& name) {
+  const auto is_named_so = [](const std::string& one) { return without_case(one) == "background"; };
+  if (is_named_so(name) || is_named_so(rule.rest) ||
+      std::ranges::any_of(rule.values, [&](const auto& one) { return is_named_so(one.first); }))
+    return is_named_so(name);
+  for (const auto& [own, values] : rule.values) {
+    if (values.contains(0)) return own == name;
+  }
+  return name == rule.rest;
 }
 
 std::string class_name_problem(std::string_view name) {
@@ -309,15 +321,19 @@ void set_key(LabelRule& rule, const std::string& key, const Json& value) {
   } else if (key == "blank") {
     rule.blank =
         value == "none" ? std::nullopt : std::optional(mask_values_of("blank", "= ", value));
+  } else if (key == "objects") {
+    rule.objects = value == true || value == "true";
+    if (!rule.objects && value != false && value != "false")
+      fail(key, "is " + value.dump() + "; it must be true or false");
   } else if (key == "classes") {
     if (!value.is_array()) fail(key, "is " + value.dump() + "; write it as in [\"a\", \"b\"]");
     for (const Json& name : value) rule.classes.push_back(text_of(key, name));
   } else {
-    throw Error(
-        Errc::usage,
-        in_quotes(key) +
-            " is not a key of labels; the keys are from, expression, file, mask, values, " +
-            "annotations, region, rest, blank, min_share, classes, columns, sheet and table");
+    throw Error(Errc::usage,
+                in_quotes(key) +
+                    " is not a key of labels; the keys are from, expression, file, mask, values, " +
+                    "annotations, region, rest, blank, objects, min_share, classes, columns, sheet "
+                    "and table");
   }
 }
 
@@ -350,6 +366,7 @@ Json to_json(const LabelRule& rule) {
   add_text("region", rule.region);
   add_text("table", rule.table);
   add_text("rest", rule.rest);
+  if (rule.objects) json["objects"] = true;
   if (rule.blank) json["blank"] = mask_values_json(*rule.blank);
   if (rule.min_share != defaults.min_share) {
     json["min_share"] = static_cast<double>(rule.min_share) / static_cast<double>(kMillion);

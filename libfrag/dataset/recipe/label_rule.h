@@ -16,6 +16,7 @@
 //   table = "images.csv"         # any: labels/image_table.h; the other keys place what it lacks
 //   rest = "background"          # mask, geojson: the class of all that has no other
 //   blank = 0                    # mask: one with only this value is not painted yet
+//   objects = true               # mask, geojson: each value or outline is an object of its own
 //   min_share = 0.5              # mask, geojson: least share of a fragment that its class covers
 //   classes = ["a", "b"]         # order of class numbers; sources of other classes are left out
 //
@@ -77,6 +78,7 @@ struct LabelRule {
   std::optional<MaskValues> blank{};  // a mask with only these values has no labels
   std::string region{};
   std::string table{};
+  bool objects = false;
 
   // Whether rows give groups and further columns.
   bool has_rows() const { return from == LabelsFrom::csv || !table.empty(); }
@@ -100,8 +102,8 @@ struct LabelRule {
 void set_key(LabelRule& rule, const std::string& key, const Json& value);
 
 // The keys of the table that a command line gives as options of their own.
-inline constexpr std::array<std::string_view, 8> kLabelOptions{
-    "columns", "values", "rest", "blank", "min_share", "expression", "region", "table"};
+inline constexpr std::array<std::string_view, 9> kLabelOptions{
+    "columns", "values", "rest", "blank", "min_share", "expression", "region", "table", "objects"};
 
 // Whether `name` ends like a table, also one in a format that is only refused by name.
 bool is_table_name(std::string_view name);
@@ -117,6 +119,10 @@ LabelRule label_rule_from_json(const Json& json, const std::string& what);
 // The classes in numerical order, as far as the rule defines them: its list, else the names in a
 // mask's values with the rest; empty if they depend on the sources.
 std::vector<std::string> named_classes(const LabelRule& rule);
+
+// Whether that class lies between the objects, of which all others consist. It is the one that is
+// named background, else that of the value 0, else the rest.
+bool is_ground(const LabelRule& rule, const std::string& name);
 
 // Why `name` cannot be the name of a class, as in "is empty"; "" if it can. Exports create folders
 // with these names.

@@ -521,6 +521,7 @@ static std::string in_typed_words(std::string message, std::span<const KeyText> 
       {"blank", "masks; name them with --labels, as in 'masks/{stem}.png'"},
       {"min_share", "masks and outlines; name them with --labels, as in 'masks/{stem}.png'"},
       {"region", "masks and outlines; name them with --labels, as in 'masks/{stem}.png'"},
+      {"objects", "masks and outlines; name them with --labels, as in 'masks/{stem}.png'"},
       {"rest", "masks and outlines; name them with --labels, as in 'masks/{stem}.png'"}};
   for (const auto& [name, text] : keys) {
     if (name == "labels") RE2::Replace(&message, kPattern, spelled("--labels") + " ");

@@ -42,12 +42,6 @@ NumberReader number_reader(const TiffDirectory& directory) {
   return bits == 32 ? number_at<std::int32_t> : number_at<std::int64_t>;
 }
 
-Box common_part(const Box& a, const Box& b) {
-  const std::int64_t x = std::max(a.x, b.x), y = std::max(a.y, b.y);
-  return {x, y, std::min(a.x + a.width, b.x + b.width) - x,
-          std::min(a.y + a.height, b.y + b.height) - y};
-}
-
 // Undoes associated alpha, by which the colours were multiplied.
 void divide_by_alpha(std::vector<std::uint16_t>& row, std::size_t samples, std::uint32_t white) {
   for (std::size_t at = 0; at < row.size(); at += samples) {

@@ -8,7 +8,7 @@
 #include <numbers>
 #include <numeric>
 #include <opencv2/imgproc.hpp>
-#include <span>
+#include <unordered_map>
 #include <utility>
 
 namespace frag {
@@ -46,7 +46,7 @@ double longest_between(const std::vector<cv::Point>& points, const auto& length)
   return most;
 }
 
-// A region as far as the rows have shown it.
+// An object as far as the rows have shown it.
 class GrowingRegion {
  public:
   bool touches_edge = false;
@@ -61,16 +61,7 @@ class GrowingRegion {
     if (hull_.size() > 2 * corners_ + 256) tighten();
   }
 
-  void take(GrowingRegion other) {
-    area_ += other.area_;
-    moments_ += other.moments_;
-    touches_edge = touches_edge || other.touches_edge;
-    if (other.hull_.size() > hull_.size()) hull_.swap(other.hull_);
-    hull_.insert(hull_.end(), other.hull_.begin(), other.hull_.end());
-  }
-
   double area() const { return static_cast<double>(area_); }
-  cv::Size extent() const { return cv::boundingRect(hull_).size(); }
 
   ConnectedRegion finish(std::uint8_t number) {
     tighten();
@@ -112,7 +103,7 @@ class GrowingRegion {
 class FieldChords {
  public:
   void add(int length) { ++counts_[length]; }
-  int longest() const { return counts_.rbegin()->first; }
+  int longest() const { return counts_.empty() ? 0 : counts_.rbegin()->first; }
 
   // That a region of this extent lies clear of both ends (Miles 1974; Lantuejoul 1980).
   double chance_for(int extent) {
@@ -141,10 +132,10 @@ struct Stretch {
 // angles nearest to it (Crofton's formula). With four, lamellae would vary by 8 % as they turn.
 class TestLines {
  public:
-  void add_row(const auto& stretches, MapRegions& sums) {
+  void add_row(std::vector<Stretch> stretches, MapRegions& sums) {
     static const double kKnight = std::atan(0.5) / std::numbers::pi;
     std::rotate(rows_.begin(), rows_.end() - 1, rows_.end());
-    rows_[0].assign(stretches.begin(), stretches.end());
+    rows_[0] = std::move(stretches);
     follow(1, 0, kKnight, sums);
     follow(0, 1, kKnight, sums);
     for (const int side : {-1, 1}) {
@@ -172,127 +163,99 @@ class TestLines {
   std::array<std::vector<Stretch>, 3> rows_;  // the newest first
 };
 
-// The map has a frame of unlabelled pixels, so that its edge needs no rules of its own.
-class RegionScan {
+// What does not depend on the objects: the lines through the classes, and the chords of the field.
+class FieldScan {
  public:
-  RegionScan(int width, double least_area)
-      : width_(width), least_area_(least_area), tops_(static_cast<std::size_t>(width)) {}
-
-  // Null for a row of the frame.
-  void add_row(int y, const std::uint8_t* numbers) {
-    const std::size_t above = runs_.size();
-    read_runs(numbers);
-    lines_.add_row(std::span(runs_).subspan(above), made_);
-    for (std::size_t i = above, first = 0; i < runs_.size(); ++i) {
-      if (i > above) meet(i - 1, i);
-      while (first < above && runs_[first].end < runs_[i].begin) ++first;
-      for (std::size_t j = first; j < above && runs_[j].begin <= runs_[i].end; ++j)
-        meet_above(j, i, y);
-      const Run& run = runs_[i];
-      if (run.number == kUnlabelled) continue;
-      runs_[root_of(i)].region.add_run(run.begin, run.end, y);
+  FieldScan(const LabelImage& map, MapRegions& sums)
+      : width_(static_cast<int>(map.width())), tops_(static_cast<std::size_t>(width_), kOutside) {
+    for_each_row(map, [&](std::int64_t y, const std::uint8_t* numbers) {
+      add_row(static_cast<int>(y), numbers, sums);
+    });
+    for (const int top : tops_) {
+      if (top != kOutside) down_.add(static_cast<int>(map.height()) - top);
     }
-    drop_runs(above);
+    outside_ = {map.width(), map.height(), std::move(unlabelled_), ObjectMap::Numbers::of_keys};
   }
 
-  MapRegions finish() && {
-    for (std::size_t i = 0; i < extents_.size(); ++i) {
-      ConnectedRegion& one = made_.regions[i];
-      const cv::Size extent = extents_[i];
-      if (one.touches_edge) {
-        one.spans = 2 * extent.width > across_.longest() || 2 * extent.height > down_.longest();
-      } else {
-        one.weight = 1 / (across_.chance_for(extent.width) * down_.chance_for(extent.height));
-      }
+  bool touches_edge(const ObjectRun& run) const {
+    bool touches =
+        run.begin == 0 || run.y == 0 || run.end == width_ || run.y + 1 == outside_.height();
+    outside_.for_each_run(widened({run.begin, run.y, run.end - run.begin, 1}, 1),
+                          [&touches](const ObjectRun&) { touches = true; });
+    return touches;
+  }
+
+  void weigh(ConnectedRegion& one, const Box& box) {
+    const auto width = static_cast<int>(box.width), height = static_cast<int>(box.height);
+    if (one.touches_edge) {
+      one.spans = 2 * width > across_.longest() || 2 * height > down_.longest();
+    } else {
+      one.weight = 1 / (across_.chance_for(width) * down_.chance_for(height));
     }
-    return std::move(made_);
   }
 
  private:
-  struct Run : Stretch {
-    std::size_t parent;  // a later run of its region, or itself; the last one has the region
-    GrowingRegion region{};
-  };
+  static constexpr int kOutside = -1;
 
-  void read_runs(const std::uint8_t* numbers) {
+  void add_row(int y, const std::uint8_t* numbers, MapRegions& sums) {
+    std::vector<Stretch> stretches;
     int chord = 0;
-    const auto add = [&](int begin, int end, std::uint8_t number) {
-      runs_.push_back({{begin, end, number}, runs_.size()});
-      if (number != kUnlabelled) chord += end - begin;
-      if (number == kUnlabelled && chord > 0) across_.add(std::exchange(chord, 0));
-    };
-    if (numbers == nullptr) return add(-1, width_ + 1, kUnlabelled);
-    add(-1, 0, kUnlabelled);
     for (int begin = 0, end = 0; begin < width_; begin = end) {
       while (end < width_ && numbers[end] == numbers[begin]) ++end;
-      add(begin, end, numbers[begin]);
+      stretches.push_back({begin, end, numbers[begin]});
+      const bool is_labelled = numbers[begin] != kUnlabelled;
+      if (is_labelled) chord += end - begin;
+      if (chord > 0 && (!is_labelled || end == width_)) across_.add(std::exchange(chord, 0));
+      if (!is_labelled) unlabelled_.push_back({y, begin, end, 1});
     }
-    add(width_, width_ + 1, kUnlabelled);
-  }
-
-  std::size_t root_of(std::size_t i) {
-    while (runs_[i].parent != i) i = runs_[i].parent = runs_[runs_[i].parent].parent;
-    return i;
-  }
-
-  // Two runs touch.
-  void meet(std::size_t earlier, std::size_t newest) {
-    Run &a = runs_[root_of(earlier)], &b = runs_[newest];
-    if (a.number == kUnlabelled || b.number == kUnlabelled) {
-      a.region.touches_edge = b.region.touches_edge = true;
-      return;
+    lines_.add_row(std::move(stretches), sums);
+    for (int& top : tops_) {
+      if ((*numbers++ == kUnlabelled) == (top == kOutside)) continue;
+      if (top != kOutside) down_.add(y - top);
+      top = top == kOutside ? y : kOutside;
     }
-    if (a.number != b.number || &a == &b) return;
-    a.parent = newest;
-    b.region.take(std::exchange(a.region, {}));
-  }
-
-  void meet_above(std::size_t upper, std::size_t lower, int y) {
-    const Run &a = runs_[upper], &b = runs_[lower];
-    const int begin = std::max(a.begin, b.begin), end = std::min(a.end, b.end);
-    meet(upper, lower);
-    if ((a.number == kUnlabelled) == (b.number == kUnlabelled)) return;
-    for (int x = begin; x < end; ++x) {
-      const int top = std::exchange(tops_[static_cast<std::size_t>(x)], y);
-      if (b.number == kUnlabelled) down_.add(y - top);
-    }
-  }
-
-  // A region that one of these still has is complete.
-  void drop_runs(std::size_t count) {
-    for (std::size_t i = 0; i < count; ++i) {
-      GrowingRegion& region = runs_[i].region;
-      if (region.area() < least_area_) continue;
-      made_.regions.push_back(region.finish(runs_[i].number));
-      extents_.push_back(region.extent());
-    }
-    runs_.erase(runs_.begin(), runs_.begin() + static_cast<std::ptrdiff_t>(count));
-    for (Run& run : runs_) run.parent -= count;
   }
 
   const int width_;
-  const double least_area_;
-  std::vector<Run> runs_;  // of the row above, and then of this one
   std::vector<int> tops_;  // by column: where its chord began
   FieldChords across_, down_;
   TestLines lines_;
-  MapRegions made_;
-  std::vector<cv::Size> extents_;  // of its regions
+  std::vector<ObjectRun> unlabelled_;
+  ObjectMap outside_;  // of these runs
 };
 
 }  // namespace
 
-MapRegions connected_regions(const LabelImage& map, double least_area) {
-  constexpr std::int64_t kRowsAtOnce = 64;
-  RegionScan scan(static_cast<int>(map.width()), std::max(1.0, least_area));
-  scan.add_row(-1, nullptr);
-  for (std::int64_t top = 0; top < map.height(); top += kRowsAtOnce) {
-    const Image band = map.part({0, top, map.width(), std::min(kRowsAtOnce, map.height() - top)});
-    for (std::int64_t y = 0; y < band.height(); ++y)
-      scan.add_row(static_cast<int>(top + y), band.row(y));
+MapRegions measure_shapes(const ObjectMap& objects, const LabelImage& map) {
+  MapRegions made{std::vector<ConnectedRegion>(objects.objects().size())};
+  FieldScan field(map, made);
+  std::unordered_map<std::uint32_t, GrowingRegion> open;
+  for (const ObjectRun& run : objects.runs()) {
+    GrowingRegion& region = open[run.object];
+    region.add_run(run.begin, run.end, run.y);
+    region.touches_edge = region.touches_edge || field.touches_edge(run);
+    const MapObject& one = objects.objects()[run.object];
+    if (region.area() < static_cast<double>(one.area)) continue;
+    ConnectedRegion& whole = made.regions[run.object] = region.finish(one.class_number);
+    whole.object = one.number;
+    field.weigh(whole, one.box);
+    open.erase(run.object);
   }
-  scan.add_row(static_cast<int>(map.height()), nullptr);
-  return std::move(scan).finish();
+  return made;
+}
+
+ObjectMap regions_of(const LabelImage& map, double least_area) {
+  PerLabel<bool> classes;
+  classes.fill(true);
+  classes[kUnlabelled] = false;
+  ObjectMap regions = ObjectMap::of_classes(map, classes).pieces();
+  regions.erase_if([=](const MapObject& one) { return static_cast<double>(one.area) < least_area; },
+                   ObjectMap::Numbers::of_keys);
+  return regions;
+}
+
+MapRegions connected_regions(const LabelImage& map, double least_area) {
+  return measure_shapes(regions_of(map, least_area), map);
 }
 
 }  // namespace frag

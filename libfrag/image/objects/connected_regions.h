@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The connected regions of a map, with their sizes and shapes. docs/reference/studies.md has the
-// definitions. Pure function.
+// The sizes and shapes of the objects of a map, or of its connected regions.
+// docs/reference/objects.md has the definitions. Pure functions.
 #pragma once
 
 #include <cstdint>
 #include <vector>
 
-#include "libfrag/image/label_image.h"
+#include "libfrag/image/objects/object_map.h"
 
 namespace frag {
 
-// Pixels of one class that hold together by edges or corners. Lengths are in pixels.
+// Of one object. Lengths are in pixels.
 struct ConnectedRegion {
   std::uint8_t number = 0;  // of its class
   std::int64_t area = 0;
@@ -24,16 +24,22 @@ struct ConnectedRegion {
   bool spans = false;  // it touches the edge, and is more than half as wide or high as the field
   // How many regions it stands for, since others of its size touch the edge; 0 if it does itself.
   double weight = 0;
+  std::uint32_t object = 0;  // its number in the ObjectMap
 };
 
 struct MapRegions {
-  std::vector<ConnectedRegion> regions;  // in the order of their last rows
+  std::vector<ConnectedRegion> regions;  // in the order of the objects
   // Along lines one pixel apart, as a mean over all directions: the length within each class, and
   // the crossings of its boundary.
   PerLabel<double> lengths{}, crossings{};
 };
 
-// Without regions of fewer than `least_area` pixels. It holds only a few rows at a time.
+// `map` has the classes of the pixels, and says where the field ends.
+MapRegions measure_shapes(const ObjectMap& objects, const LabelImage& map);
+
+// Pixels of one class that hold together by edges or corners, from `least_area` pixels on.
+ObjectMap regions_of(const LabelImage& map, double least_area = 1);
+// Their shapes.
 MapRegions connected_regions(const LabelImage& map, double least_area);
 
 }  // namespace frag

@@ -25,7 +25,8 @@ struct BatchShape {
   std::int64_t edge = 0;
   // 1 (grey) or 3 (RGB); 0: those of the dataset, up to 16, with their 16-bit samples.
   std::int64_t channels = 0;
-  bool masks = false;  // render Batch::masks too; errors as Dataset::render_mask()
+  bool masks = false;    // render Batch::masks too; errors as Dataset::render_mask()
+  bool objects = false;  // render Batch::objects too; Errc::usage unless the dataset keeps them
 };
 
 struct Batch {
@@ -39,6 +40,9 @@ struct Batch {
   // If the shape asks for it, an array of shape (size, height, width) with the values of
   // Dataset::render_mask(). A resized mask has the value at the centre of each of its pixels.
   std::unique_ptr<std::uint8_t[]> masks{};
+  // The same with the number that each pixel's object has in its source: 0 between objects, and -1
+  // where the mask is unlabelled.
+  std::vector<std::int32_t> objects{};
 };
 
 // Renders fragments one after the other on the calling thread, without starting others. Errors as

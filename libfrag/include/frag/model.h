@@ -50,7 +50,7 @@ struct Verdict {
   };
 
   Grade grade = Grade::unknown;
-  std::string measure{};         // "balanced accuracy", or for pixels "mean IoU"
+  std::string measure{};         // "balanced accuracy", "mean IoU" or "average precision"
   std::optional<Score> score{};  // absent if nothing could be held out
   double chance = 0;             // the score of guessing
   // The recall or the IoU of each class; absent for one that is untested.
@@ -120,6 +120,12 @@ struct PredictOptions {
   std::filesystem::path result_folder{};  // to write, for `fragtrain study`; empty: none
   bool workers_only = false;  // with an invitation, this machine does not compute beside the grid
   std::filesystem::path image_table{};  // says which files of one folder are images; empty: none
+
+  // For a classifier of pixels: classes whose objects touch, to separate them by their shape.
+  std::vector<std::string> separate{};
+  // To write, with a row for each object, or else for each connected region; empty: none.
+  std::filesystem::path objects_table{};
+  int ring = 3;  // the width in pixels of the ring around each
 };
 
 // A larger image gets no map in memory, but a warning. A map of probabilities may have four times
@@ -149,6 +155,10 @@ struct Prediction {
   // How much its class needs a look, also if `check` is set for all: the probability of the other
   // classes, plus 1 if it is unfamiliar. It is 0 with pixels.
   double doubt = 0;
+  // If objects are separated: their number per class, and with a map, the number of the object at
+  // each of its pixels, or 0.
+  std::vector<std::uint64_t> counts{};
+  std::vector<std::int32_t> object_map{};
 };
 
 struct Predictions {
@@ -224,7 +234,7 @@ class Model {
   const std::vector<std::string>& classes() const;
   // Red, green and blue of each class, as its overlays and reports show it.
   std::vector<std::array<std::uint8_t, 3>> colours() const;
-  // What gets a class: "image", "group" or "pixel".
+  // What gets a class: "image", "group", "pixel" or "object".
   std::string unit() const;
   // The figures of its own test, without the names of images. Absent if the weights carry none.
   std::optional<Verdict> verdict() const;
@@ -251,6 +261,11 @@ class Model {
   std::unique_ptr<Impl> impl_;
 };
 
+// As Model::predict(), but the objects are those of a numbered mask for each image, as Cellpose and
+// StarDist write them. `masks` is a pattern such as "{dir}/{stem}_cp_masks.png".
+Predictions measure_masks(const std::vector<std::string>& places, const std::string& masks,
+                          const PredictOptions& options = {});
+
 // ---- Training, as `fragtrain auto` does it ----
 
 struct TrainOptions {
@@ -262,7 +277,7 @@ struct TrainOptions {
   std::filesystem::path history{};
   bool independent = false;
   std::string only_split{};
-  std::string per{};                // "image", "group", "pixel" or "fragment"; empty: by the labels
+  std::string per{};                // image, group, pixel, object or fragment; empty: by the labels
   std::optional<double> minutes{};  // absent: ten, of which only a part may go to tuning
   bool natural_frequencies = false;
   double target_accuracy = 0.95;

@@ -85,8 +85,10 @@ OutlinedPage outlined_page(const LabelledFile& entry, const ImageFile& file, con
 
 ShownOutlines open_outlines(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
                             const Source& row) {
-  return show_outlines(outlines_of_image(entry, file.decoder()),
-                       outlined_page(entry, file, recipe, row), recipe.labels.classes);
+  Annotations outlines = outlines_of_image(entry, file.decoder());
+  if (recipe.labels.objects) outlines = with_unnamed_objects(std::move(outlines));
+  return show_outlines(std::move(outlines), outlined_page(entry, file, recipe, row),
+                       recipe.labels.classes);
 }
 
 // Programs differ in whether they apply the tag, so neither reading is always right.
@@ -110,9 +112,11 @@ SourceLabels labels_of_mask(MaskFile mask, const Placement& placement, const Pag
                             const Recipe& recipe, bool with_mask) {
   std::optional<LabelImage> pixels;
   if (with_mask) pixels.emplace(placement.width, placement.height);
-  LabelMap map =
-      mask.read(grid_of_mask(mask, placement, page, recipe.tile), pixels ? &*pixels : nullptr);
-  SourceLabels labels{std::move(map), mask.classes(), mask.notes(), std::move(pixels)};
+  const CellGrid grid = grid_of_mask(mask, placement, page, recipe.tile);
+  LabelMap map = mask.read(grid, pixels ? &*pixels : nullptr);
+  ObjectMap objects = with_mask && recipe.labels.objects ? mask.read_objects(grid) : ObjectMap();
+  SourceLabels labels{std::move(map), mask.classes(), mask.notes(), std::move(pixels),
+                      std::move(objects)};
   if (is_off_scanned_area(mask, placement, page)) {
     labels.notes.emplace_back(
         "its mask is laid on the whole slide; one from QuPath shows only the scanned area, so "
@@ -136,7 +140,10 @@ SourceLabels labels_everywhere(const LabelledFile& entry, const ImageFile& file,
       CellGrid::for_tile(at_full_resolution(placement, page), page.width, page.height, tile);
   return {
       draw_annotations(grid, shown.annotations, shown.classes), shown.classes, shown.notes,
-      with_mask ? std::optional(draw_mask(grid, shown.annotations, shown.classes)) : std::nullopt};
+      with_mask ? std::optional(draw_mask(grid, shown.annotations, shown.classes)) : std::nullopt,
+      with_mask && recipe.labels.objects
+          ? draw_objects(grid, shown.annotations, shown.classes, recipe.labels)
+          : ObjectMap()};
 }
 
 // 0 inside.

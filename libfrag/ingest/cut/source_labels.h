@@ -20,6 +20,7 @@ struct SourceLabels {
   std::vector<std::string> classes;  // names for its numbers
   std::vector<std::string> notes;
   std::optional<LabelImage> mask;  // the same numbers for each pixel, if they were asked for
+  ObjectMap objects{};             // the same, if the recipe keeps them
 };
 
 // The recipe's labels are within sources. Errc::bad_input if they are missing, damaged or of

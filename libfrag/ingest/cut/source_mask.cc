@@ -8,6 +8,7 @@
 
 #include "libfrag/base/digest.h"
 #include "libfrag/dataset/recipe/cell_grid.h"
+#include "libfrag/image/objects/object_depths.h"
 
 namespace frag {
 namespace {
@@ -69,11 +70,18 @@ void deal_fragments(const LabelImage& mask, const std::vector<Angle>& angles, co
 
 }  // namespace
 
-void add_mask(LabelImage mask, const std::vector<std::string>& classes,
+void add_mask(LabelImage mask, const ObjectMap& objects, const std::vector<std::string>& classes,
               const std::vector<Angle>& angles, const Tiling& tiling, ExaminedSource& source) {
+  for (const MapObject& one : objects.objects()) {
+    if (std::max(one.box.width, one.box.height) <= kLongestLearnedObject) continue;
+    throw Error(Errc::bad_input, "an object at " + std::to_string(one.box.x) + "," +
+                                     std::to_string(one.box.y) + " extends over more than " +
+                                     std::to_string(kLongestLearnedObject) +
+                                     " pixels; scale the images down, or learn a class per pixel");
+  }
   SourceMask& stored = source.row.mask.emplace();
   stored.classes = number_by_name(mask, classes);
-  source.mask_file = mask.bytes();
+  source.mask_file = mask.bytes() + objects.bytes();
   stored.file.bytes = source.mask_file.size();
   stored.file.sha256 = sha256_hex(source.mask_file);
   deal_fragments(mask, angles, tiling, source);

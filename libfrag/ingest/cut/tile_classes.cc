@@ -40,6 +40,7 @@ TileClasses::TileClasses(const LabelledFile& entry, const ImageFile& file, const
   if (!recipe.labels.within_sources()) return;
   SourceLabels labels = read_source_labels(entry, file, recipe, row, keeps_mask);
   mask_ = std::move(labels.mask);
+  objects_ = std::move(labels.objects);
   labels_.emplace(std::move(labels.map));
   classes_ = std::move(labels.classes);
   notes_ = std::move(labels.notes);
@@ -93,7 +94,7 @@ void TileClasses::decide(ExaminedSource& source) {
       source.kept.push_back(std::move(entry));
   }
   if (labels_) source.class_name.clear();
-  if (mask_) add_mask(*std::exchange(mask_, {}), classes_, angles_, tiling_, source);
+  if (mask_) add_mask(*std::exchange(mask_, {}), objects_, classes_, angles_, tiling_, source);
   source.notes = notes_;
 }
 

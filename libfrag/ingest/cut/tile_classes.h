@@ -48,6 +48,7 @@ class TileClasses {
   std::optional<DetailMapBuilder> detail_;
   std::optional<LabelMap> labels_;
   std::optional<LabelImage> mask_;
+  ObjectMap objects_;
   std::vector<std::string> classes_;  // names for the numbers in labels_
   std::vector<std::string> notes_;    // on the mask or annotations
 };

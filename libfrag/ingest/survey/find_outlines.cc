@@ -24,8 +24,9 @@ constexpr std::uintmax_t kMostProbedBytes = std::uintmax_t{256} << 20;
 
 class OutlineFinder {
  public:
-  OutlineFinder(const std::filesystem::path& folder, const std::vector<std::string>& images)
-      : folder_(folder), images_(images) {}
+  OutlineFinder(const std::filesystem::path& folder, const std::vector<std::string>& images,
+                bool of_objects)
+      : folder_(folder), images_(images), of_objects_(of_objects) {}
 
   std::vector<LabelSource> run(const std::vector<std::string>& all) {
     static const std::set<std::string> kEndings{".json", ".geojson", ".xml", ".roi",
@@ -64,7 +65,8 @@ class OutlineFinder {
     entry.has_namesake = has_namesake;
     entry.shares_labels = is_shared;
     try {
-      return outlines_of_image(entry, kNewestDecoder);
+      Annotations found = outlines_of_image(entry, kNewestDecoder);
+      return of_objects_ ? with_unnamed_objects(std::move(found)) : std::move(found);
     } catch (const Error& error) {
       if (error.code() == Errc::interrupted) throw;
       last_problem_ = error.what();
@@ -181,7 +183,8 @@ class OutlineFinder {
     source.classes = classes;
     if (classes.empty()) {
       source.problem = odd;
-    } else if (classes.size() == 1 || marks_objects) {
+    } else if (classes.size() == 1 || marks_objects ||
+               (of_objects_ && !classes.contains("background"))) {
       source.needs.push_back(
           {"rest", classes == std::set<std::string>{"background"} ? "rest" : "background",
            "the outlines seem to mark all objects (" + some_of(classes) + ")"});
@@ -190,6 +193,7 @@ class OutlineFinder {
 
   const std::filesystem::path& folder_;
   const std::vector<std::string>& images_;
+  const bool of_objects_;
   std::string last_problem_;        // of read()
   bool is_foreign_ = false;         // that file has annotations of another kind
   std::vector<std::string> files_;  // that may have outlines
@@ -200,8 +204,8 @@ class OutlineFinder {
 
 std::vector<LabelSource> find_outlines(const std::filesystem::path& folder,
                                        const std::vector<std::string>& images,
-                                       const std::vector<std::string>& files) {
-  return OutlineFinder(folder, images).run(files);
+                                       const std::vector<std::string>& files, bool of_objects) {
+  return OutlineFinder(folder, images, of_objects).run(files);
 }
 
 }  // namespace frag

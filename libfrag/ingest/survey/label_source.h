@@ -53,10 +53,11 @@ std::vector<std::string> masks_among(const std::vector<std::string>& images,
                                      const std::vector<LabelSource>& sources);
 
 // `files` are all files of the folder. Annotations that cannot be used give a source with a
-// problem.
+// problem. Those `of_objects` need no class.
 std::vector<LabelSource> find_outlines(const std::filesystem::path& folder,
                                        const std::vector<std::string>& images,
-                                       const std::vector<std::string>& files);
+                                       const std::vector<std::string>& files,
+                                       bool of_objects = false);
 
 // `columns` as --columns, if the user has given it.
 std::vector<LabelSource> find_tables(const std::filesystem::path& folder,

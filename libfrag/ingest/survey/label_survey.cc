@@ -29,7 +29,8 @@ namespace {
 constexpr std::size_t kMostRivals = 8;
 
 // Its labels would pass for masks, and a test against them would find no mistake.
-constexpr const char* kOfPredict = R"(\.[^./]+\.(labels|map|evidence)\.(png|ome\.tif)$)";
+constexpr const char* kOfPredict =
+    R"(\.[^./]+\.((labels|map|evidence)\.(png|ome\.tif)|objects\.tif)$)";
 
 bool is_of_predict(const std::string& name) {
   static const RE2 kWritten(kOfPredict);
@@ -174,7 +175,7 @@ std::vector<std::string> LabelSurvey::search() {
     std::ranges::move(more, std::back_inserter(sources_));
   };
   if (scope_.masks != MaskSearch::never && !scope_.states("columns") && !scope_.wants_masks()) {
-    for (LabelSource& one : find_outlines(folder_, others, files_))
+    for (LabelSource& one : find_outlines(folder_, others, files_, scope_.wants_objects()))
       (one.problem.empty() ? sources_ : unread_).push_back(std::move(one));
   }
   if (!scope_.wants_regions())
@@ -292,7 +293,7 @@ FolderSurvey LabelSurvey::complete_stated() const {
 
 Proposal LabelSurvey::reading_of(const LabelSource& source) const {
   Proposal reading{"labels", source.labels, evidence_of_source(source)};
-  if (source.kind == LabelSource::outlines && scope_.trains)
+  if (source.kind == LabelSource::outlines && scope_.trains && !scope_.wants_objects())
     reading.more.emplace_back("per", "pixel");
   for (const Proposal& need : source.needs) {
     reading.more.emplace_back(need.key, need.value);

@@ -150,7 +150,10 @@ class MaskSurveyor {
   }
 
   Proposal as_objects() const {
-    const MaskColour ground = census_.areas.pixels.contains(0) ? 0 : census_.areas.commonest();
+    constexpr double kLeastGround = 0.3;  // grains fill their images, and have no ground
+    const MaskColour commonest = census_.areas.commonest();
+    const bool has_none = scope_.wants_objects() && census_.areas.share(commonest) < kLeastGround;
+    const MaskColour ground = census_.areas.pixels.contains(0) || has_none ? 0 : commonest;
     const std::string values = "background=" + mask_value_text(ground);
     const std::string evidence = "they are numbered objects, which are one class";
     if (has_rest_ || ground != 0 || std::ranges::any_of(values_, is_mask_colour))
@@ -167,6 +170,8 @@ class MaskSurveyor {
       propose_channels();
     } else if (are_stated()) {
       propose_stated();
+    } else if (scope_.wants_objects()) {
+      propose(as_objects());
     } else if (has_unequal_palettes() && census_.colours.pixels.size() <= kUsualValues) {
       propose_colours();
     } else if (separate_touching_objects()) {

@@ -26,6 +26,7 @@ struct PixelFacts {
   std::size_t dyes = 0;                    // channels of a file that is neither grey nor RGB
   std::vector<Stretch> levels;             // one, or one per dye; empty unless it has 16 bits
   std::optional<std::int64_t> round_edge;  // the longer edge, if it has a round field
+  bool has_colours = false;
 };
 
 Stretch used_levels(const Image& image) {
@@ -59,6 +60,7 @@ PixelFacts read_pixel_facts(const LabelledFile& entry, const Recipe& recipe, boo
   if (std::cmp_greater(facts.dyes, kMostChannels)) return {};
   const PickedChannels picked = facts.dyes > 0 ? first_channels(facts.dyes) : recipe.picked;
   const PageInfo page = file.info(number, picked);
+  facts.has_colours = picked.empty() && page.channels == 3;
   const bool is_deep = page.bits == 16 && file.unbounded(number) == nullptr;
   const bool is_large = page.width * page.height > kMostFieldPixels || page.levels.size() > 1;
   if (!is_deep && (is_large || !seeks_field)) return facts;
@@ -94,7 +96,7 @@ class PixelSurveyor {
       proposals_.push_back(
           {"dyes", "blend", "the encoder takes three channels, so each dye gets a colour"});
     if (!asked_.states("range") && !asked_.states("contrast") && !asked_.states("bits"))
-      propose_range();
+      propose_levels();
     propose_field();
     return std::move(proposals_);
   }
@@ -135,6 +137,14 @@ class PixelSurveyor {
           {"channels", list,
            "there are " + count_of(dyes, "channel") + in_some(count, facts_.size())});
     }
+  }
+
+  // The colours of a stain do not depend on an exposure.
+  void propose_levels() {
+    if (!scope_.stretches || std::ranges::all_of(facts_, &PixelFacts::has_colours))
+      return propose_range();
+    proposals_.push_back(
+        {"contrast", "stretch", "objects should be found in dim and in bright images alike"});
   }
 
   void propose_range() {

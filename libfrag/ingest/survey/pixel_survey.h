@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Proposes the keys `channels`, `dyes`, `range` and `field` from some of the images. Thread-safe.
+// Proposes the keys `channels`, `dyes`, `range`, `contrast` and `field` from some of the images.
+// Thread-safe.
 #pragma once
 
 #include <vector>
@@ -15,6 +16,7 @@ struct PixelScope {
   std::size_t images = 64;   // that are read
   bool converts = true;      // vendor files are converted, and channel files joined, to read them
   bool blends_dyes = false;  // fragments may have at most three channels
+  bool stretches = false;    // the levels tell nothing, so each image may get its own contrast
 };
 
 // Proposes no key that `asked` states. Images that cannot be read say nothing.

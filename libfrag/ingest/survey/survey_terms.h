@@ -31,8 +31,9 @@ struct LabelScope {
   bool states(std::string_view key) const;
   std::string value_of(std::string_view key) const;  // empty if it is not stated
   bool wants_masks() const { return states("values") || states("blank"); }
+  bool wants_objects() const { return value_of("objects") == "true"; }
   bool wants_regions() const {
-    return masks == MaskSearch::always || wants_masks() || states("rest");
+    return masks == MaskSearch::always || wants_masks() || states("rest") || wants_objects();
   }
 };
 

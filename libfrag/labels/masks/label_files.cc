@@ -100,6 +100,57 @@ bool write_label_pyramid(const std::string& path, const LabelImage& labels,
          });
 }
 
+// In strips, because ImageJ itself reads no tiles.
+template <class Number>
+bool write_numbers(const std::string& path, const ObjectMap& objects, double micrometres) {
+  constexpr std::int64_t kRowsOfStrip = 16;
+  const std::int64_t width = objects.width(), height = objects.height();
+  const std::unique_ptr<TIFF, void (*)(TIFF*)> tiff(
+      TIFFOpen(path.c_str(), width * height > (std::int64_t{1} << 31) ? "w8" : "w"), TIFFClose);
+  if (!tiff) return false;
+  for (const auto& [tag, value] : std::initializer_list<std::pair<std::uint32_t, std::int64_t>>{
+           {TIFFTAG_IMAGEWIDTH, width},
+           {TIFFTAG_IMAGELENGTH, height},
+           {TIFFTAG_ROWSPERSTRIP, kRowsOfStrip},
+           {TIFFTAG_BITSPERSAMPLE, 8 * sizeof(Number)},
+           {TIFFTAG_SAMPLESPERPIXEL, 1},
+           {TIFFTAG_PHOTOMETRIC, PHOTOMETRIC_MINISBLACK},
+           {TIFFTAG_COMPRESSION, COMPRESSION_ADOBE_DEFLATE},
+           {TIFFTAG_ZIPQUALITY, 1},
+           {TIFFTAG_RESOLUTIONUNIT, RESUNIT_NONE}})
+    TIFFSetField(tiff.get(), tag, static_cast<int>(value));
+  if (micrometres > 0) {
+    TIFFSetField(tiff.get(), TIFFTAG_IMAGEDESCRIPTION, "ImageJ=1.53\nunit=micron\n");
+    for (const std::uint32_t tag : {TIFFTAG_XRESOLUTION, TIFFTAG_YRESOLUTION})
+      TIFFSetField(tiff.get(), tag, 1 / micrometres);
+  }
+  for (std::uint32_t strip = 0; strip * kRowsOfStrip < height; ++strip) {
+    throw_if_stopped();
+    const std::int64_t top = strip * kRowsOfStrip;
+    const std::vector<std::uint32_t> wide =
+        objects.numbers_in({0, top, width, std::min(kRowsOfStrip, height - top)});
+    std::vector<Number> numbers(wide.begin(), wide.end());
+    if (TIFFWriteEncodedStrip(tiff.get(), strip, numbers.data(),
+                              static_cast<tmsize_t>(numbers.size() * sizeof(Number))) < 0)
+      return false;
+  }
+  return TIFFWriteDirectory(tiff.get()) == 1;
+}
+
+void write_tiff_atomic(const std::filesystem::path& path,
+                       const std::function<bool(const std::string& unfinished)>& write) {
+  const std::string unfinished = path.string() + kUnfinished;
+  const FileWriter only_writer(unfinished);
+  try {
+    if (!write(unfinished))
+      throw Error(Errc::io, "write " + path.string() + ": the disk may be full");
+  } catch (const Error&) {
+    std::filesystem::remove(unfinished);
+    throw;
+  }
+  rename_durable(unfinished, path);
+}
+
 }  // namespace
 
 void write_label_png(const std::filesystem::path& path, const LabelImage& labels,
@@ -124,18 +175,20 @@ void write_label_png(const std::filesystem::path& path, const LabelImage& labels
 void write_label_tiff(const std::filesystem::path& path, const LabelImage& labels,
                       const std::vector<PaletteEntry>& classes, const std::string& name,
                       double micrometres_per_pixel) {
-  const std::string unfinished = path.string() + kUnfinished;
-  const FileWriter only_writer(unfinished);
-  try {
-    if (!write_label_pyramid(
-            unfinished, labels, classes,
-            write_ome(name, labels.width(), labels.height(), micrometres_per_pixel, 1)))
-      throw Error(Errc::io, "write " + path.string() + ": the disk may be full");
-  } catch (const Error&) {
-    std::filesystem::remove(unfinished);
-    throw;
-  }
-  rename_durable(unfinished, path);
+  write_tiff_atomic(path, [&](const std::string& unfinished) {
+    return write_label_pyramid(
+        unfinished, labels, classes,
+        write_ome(name, labels.width(), labels.height(), micrometres_per_pixel, 1));
+  });
+}
+
+void write_numbered_tiff(const std::filesystem::path& path, const ObjectMap& objects,
+                         double micrometres_per_pixel) {
+  const bool is_wide = !objects.objects().empty() && objects.objects().back().number > UINT16_MAX;
+  write_tiff_atomic(path, [&](const std::string& unfinished) {
+    return (is_wide ? write_numbers<std::uint32_t>
+                    : write_numbers<std::uint16_t>)(unfinished, objects, micrometres_per_pixel);
+  });
 }
 
 }  // namespace frag

@@ -95,8 +95,7 @@ LabelMapBuilder::LabelMapBuilder(CellGrid grid, std::size_t classes, LabelImage*
                                  std::to_string(kMaxMapClasses));
   }
   cells_.reserve(static_cast<std::size_t>(grid_.cells()));
-  for (std::int64_t x = 0; pixels != nullptr && x < pixels->width(); ++x)
-    columns_.push_back(grid_.raster_column(x));
+  if (pixels != nullptr) columns_ = grid_.raster_columns();
 }
 
 // A row of the mask serves several rows of a larger source, and perhaps none of a smaller one.

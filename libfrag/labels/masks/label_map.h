@@ -18,7 +18,7 @@
 #include "libfrag/dataset/recipe/cell_grid.h"
 #include "libfrag/dataset/recipe/label_rule.h"
 #include "libfrag/image/image.h"
-#include "libfrag/image/label_image.h"
+#include "libfrag/image/objects/object_map.h"
 #include "libfrag/labels/outlines/annotations.h"
 
 namespace frag {
@@ -95,5 +95,9 @@ LabelMap draw_annotations(const CellGrid& grid, const Annotations& annotations,
 // The same for each pixel of the source, whatever the cells of `grid` are.
 LabelImage draw_mask(const CellGrid& grid, const Annotations& annotations,
                      std::span<const std::string> classes);
+
+// The same, where each region is an object unless its class is_ground().
+ObjectMap draw_objects(const CellGrid& grid, const Annotations& annotations,
+                       std::span<const std::string> classes, const LabelRule& rule);
 
 }  // namespace frag

@@ -21,6 +21,14 @@ MaskAreas areas_of_page(MaskPage& mask) {
   return areas;
 }
 
+// In a numbered mask, only a few objects are hidden in part, or have stray pixels.
+bool repeats_values(const ObjectMap& objects, const ObjectMap& pieces) {
+  constexpr std::int64_t kLeastPiece = 10;
+  const auto count = std::ranges::count_if(
+      pieces.objects(), [](const MapObject& one) { return one.area >= kLeastPiece; });
+  return count > 0 && count >= 2 * std::ssize(objects.objects());
+}
+
 }  // namespace
 
 bool palette_means_greys(MaskPage& mask, const MaskValues& named) {
@@ -141,6 +149,34 @@ LabelMap MaskFile::read_classes(const CellGrid& grid, LabelImage* pixels) {
   if (page_.overlap() > 0)
     notes_.emplace_back("channels of its mask overlap; the one that covers less lies on top");
   return builder.finish();
+}
+
+ObjectMap MaskFile::read_objects(const CellGrid& grid) {
+  const bool is_folder = page_.number_files();
+  std::vector<bool> has_objects(kUnlabelled + 1);
+  for (std::size_t c = 0; c < classes_.size(); ++c) has_objects[c] = !is_ground(rule_, classes_[c]);
+  std::vector<ObjectRun> runs;
+  bool are_numbers = true;
+  std::int32_t y = 0;
+  page_.read([&](std::span<const MaskColour> row) {
+    for_each_mask_run(row, [&](MaskColour value, std::size_t first, std::size_t end) {
+      if (!has_objects[class_of(is_folder && value != 0 ? mask_value(UINT8_MAX) : value)]) return;
+      const std::uint32_t number = number_in_mask(value).value_or(0);
+      are_numbers = are_numbers && number > 0;
+      runs.push_back({y, static_cast<std::int32_t>(first), static_cast<std::int32_t>(end),
+                      number > 0 ? number : value | kLargeMaskValue});
+    });
+    ++y;
+  });
+  ObjectMap objects(width(), height(), std::move(runs),
+                    are_numbers ? ObjectMap::Numbers::of_keys : ObjectMap::Numbers::by_rows);
+  if (ObjectMap pieces = objects.pieces(); repeats_values(objects, pieces)) {
+    notes_.emplace_back(
+        "its mask has the same value in many places, so each connected piece is an object, and two "
+        "of one value that touch count as one");
+    objects = std::move(pieces);
+  }
+  return objects.sampled(grid.raster_columns(), grid.raster_rows());
 }
 
 MaskAreas MaskFile::areas() {

@@ -39,7 +39,10 @@ class MaskFile {
   // The raster of `grid` must be the mask. Errc::bad_input lists the mask's values if none of them
   // is a class; BlankMask. `pixels` is as for LabelMapBuilder.
   LabelMap read(const CellGrid& grid, LabelImage* pixels = nullptr);
-  // After read(): what the user should know.
+  // After read(): each value of a class that is_ground() is not, at the size of the source. If the
+  // mask repeats its values, each connected piece is an object instead.
+  ObjectMap read_objects(const CellGrid& grid);
+  // After both: what the user should know.
   const std::vector<std::string>& notes() const { return notes_; }
 
  private:

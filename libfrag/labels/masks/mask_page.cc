@@ -287,22 +287,23 @@ void MaskPage::read_channels(const std::function<void(std::size_t, const VisitRo
 
 void MaskPage::read_objects(const VisitRow& visit) const {
   require_mask_in_memory(width_, height_);
-  std::vector<std::uint8_t> all(static_cast<std::size_t>(width_ * height_));
+  std::vector<MaskColour> all(static_cast<std::size_t>(width_ * height_));
+  std::uint32_t number = 0;
   for (const std::filesystem::path& file : objects_) {
     throw_if_stopped();
     MaskPage object(file, {}, true);
     if (object.width() != width_ || object.height() != height_)
       throw Error(Errc::bad_input, file.filename().string() + " has another size than the others");
+    const MaskColour paint = mask_value(numbers_files_ ? ++number : UINT8_MAX);
     auto pixel = all.begin();
     object.read([&](std::span<const MaskColour> row) {
-      for (const MaskColour value : row) *pixel++ |= value != 0 && value != kTransparent ? 255 : 0;
+      for (const MaskColour value : row) {
+        if (value != 0 && value != kTransparent) *pixel = paint;
+        ++pixel;
+      }
     });
   }
-  std::vector<MaskColour> values(static_cast<std::size_t>(width_));
-  for (auto row = all.begin(); row != all.end(); row += width_) {
-    std::transform(row, row + width_, values.begin(), mask_value);
-    visit(values);
-  }
+  for (auto row = all.begin(); row != all.end(); row += width_) visit({row, row + width_});
 }
 
 }  // namespace frag

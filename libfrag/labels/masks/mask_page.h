@@ -50,6 +50,9 @@ class MaskPage {
   // Its opacity is a fourth channel even if the other three are empty.
   void expect_fourth_channel() { expects_fourth_ = true; }
 
+  // From now on, a folder gives the number of each file, from 1. Returns whether it is a folder.
+  bool number_files() { return numbers_files_ = !objects_.empty(); }
+
   // Visits the rows from the top. If the mask has a channel or file per class, a pixel has the
   // number of its channel, counted from 1; of several, the one that covers least. A folder gives 0
   // and 255.
@@ -79,7 +82,7 @@ class MaskPage {
   std::vector<std::unique_ptr<MaskPage>> of_classes_;  // null for a missing file
   PageInfo info_;                                      // of image_
   std::uint32_t page_ = 0, pages_ = 1;
-  bool pages_are_channels_ = false, expects_fourth_ = false;
+  bool pages_are_channels_ = false, expects_fourth_ = false, numbers_files_ = false;
   std::int64_t width_ = 0, height_ = 0;
   std::vector<std::string> channels_;
   double overlap_ = 0;

@@ -2,10 +2,12 @@
 #include "libfrag/labels/outlines/annotations.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/recipe/label_rule.h"
 #include "libfrag/labels/outlines/outline_readers.h"
 #include "libfrag/labels/outlines/packed_outlines.h"
 #include "libfrag/labels/outlines/saved_outlines.h"
@@ -78,6 +80,19 @@ Annotations read_annotations(const std::filesystem::path& path, Decoder decoder)
     require_xml_within_limit(file.size(), OutlineList(name, decoder));
   }
   return parse_with(read_file(path, kMaxBytes), path.string(), decoder, yolo_classes_of(path));
+}
+
+Annotations with_unnamed_objects(Annotations annotations) {
+  const auto is_object = [](const Region& one) {
+    return one.class_name.find('*') == std::string::npos && !is_ground({}, one.class_name);
+  };
+  if (std::ranges::any_of(annotations.regions, is_object)) return annotations;
+  for (Region& one : std::exchange(annotations.unknown, {})) {
+    if (!one.is_unread) one.class_name = "object";
+    (one.is_unread ? annotations.unknown : annotations.regions).push_back(std::move(one));
+  }
+  annotations.unclassified = 0;
+  return annotations;
 }
 
 }  // namespace frag

@@ -32,7 +32,7 @@ std::vector<std::int64_t> centres_of_cells(std::int64_t pixels, std::int64_t cel
 // A region with the number that it paints, and the corners of its bounding box.
 struct PaintedRegion {
   const Region& region;
-  std::uint8_t number = LabelMap::kNone;
+  std::uint32_t number = LabelMap::kNone;
   AnnotationPoint low, high;
 };
 
@@ -70,16 +70,17 @@ struct Range {
   std::int64_t end = 0;
 };
 
+template <class Cell>
 class Painter {
  public:
-  Painter(std::span<const std::int64_t> columns, std::span<const std::int64_t> rows)
-      : cells_(columns.size() * rows.size(), LabelMap::kNone),
+  Painter(std::span<const std::int64_t> columns, std::span<const std::int64_t> rows, Cell none)
+      : cells_(columns.size() * rows.size(), none),
         columns_(std::ssize(columns)),
         x_axis_{columns},
         y_axis_{rows} {}
 
   // Returns the cells, row by row.
-  std::vector<std::uint8_t> paint(const std::vector<PaintedRegion>& regions) && {
+  std::vector<Cell> paint(const std::vector<PaintedRegion>& regions) && {
     for (const auto& [region, number, low, high] : regions) {
       rows_ = {y_axis_.first_at(low.y), y_axis_.first_at(high.y)};
       if (rows_.first == rows_.end) continue;
@@ -87,7 +88,7 @@ class Painter {
       if (touched_.first == touched_.end) continue;
       std::vector<std::uint8_t> inside = inside_of(region.rings);
       for (const AnnotationRing& ring : region.cut_outs) cut_out(ring, inside);
-      fill(inside, number);
+      fill(inside, static_cast<Cell>(number));
     }
     return std::move(cells_);
   }
@@ -135,17 +136,17 @@ class Painter {
     }
   }
 
-  void fill(const std::vector<std::uint8_t>& inside, std::uint8_t class_number) {
+  void fill(const std::vector<std::uint8_t>& inside, Cell number) {
     const std::uint8_t* cell = inside.data();
     for (std::int64_t row = rows_.first; row < rows_.end; ++row, ++cell) {
-      std::uint8_t* out = cells_.data() + row * columns_;
+      Cell* out = cells_.data() + row * columns_;
       for (std::int64_t column = touched_.first; column < touched_.end; ++column) {
-        if (*cell++ != 0) out[column] = class_number;
+        if (*cell++ != 0) out[column] = number;
       }
     }
   }
 
-  std::vector<std::uint8_t> cells_;
+  std::vector<Cell> cells_;
   const std::int64_t columns_;
   const CellAxis x_axis_;
   const CellAxis y_axis_;
@@ -156,33 +157,55 @@ class Painter {
   std::vector<std::uint8_t> flips_;
 };
 
+// Calls visit(y, pixels) for each row of the source. It paints in bands, because the pixels of a
+// slide do not fit into memory.
+template <class Cell, class Visit>
+void paint_pixels(const CellGrid& grid, const std::vector<PaintedRegion>& regions, Cell none,
+                  const Visit& visit) {
+  constexpr std::size_t kBandRows = 128;
+  std::vector<std::int64_t> columns = grid.raster_columns(), rows = grid.raster_rows();
+  for (std::vector<std::int64_t>* axis : {&columns, &rows}) {
+    for (std::int64_t& pixel : *axis) pixel = (2 * pixel + 1) * (kAnnotationUnit / 2);
+  }
+  for (std::size_t top = 0; top < rows.size(); top += kBandRows) {
+    const std::size_t count = std::min(kBandRows, rows.size() - top);
+    const std::vector<Cell> band =
+        Painter(columns, std::span(rows).subspan(top, count), none).paint(regions);
+    for (std::size_t y = 0; y < count; ++y)
+      visit(static_cast<std::int64_t>(top + y),
+            std::span(band).subspan(y * columns.size(), columns.size()));
+  }
+}
+
 }  // namespace
 
 LabelMap draw_annotations(const CellGrid& grid, const Annotations& annotations,
                           std::span<const std::string> classes) {
   const std::vector<std::int64_t> columns = centres_of_cells(grid.raster_width(), grid.cell());
   const std::vector<std::int64_t> rows = centres_of_cells(grid.raster_height(), grid.cell());
-  return LabelMap(grid, Painter(columns, rows).paint(regions_to_paint(annotations, classes)));
+  return LabelMap(
+      grid, Painter(columns, rows, LabelMap::kNone).paint(regions_to_paint(annotations, classes)));
 }
 
-// Paints in bands, because the pixels of a slide do not fit into memory.
 LabelImage draw_mask(const CellGrid& grid, const Annotations& annotations,
                      std::span<const std::string> classes) {
-  constexpr std::int64_t kBandRows = 128;
-  const auto centre = [](std::int64_t pixel) { return (2 * pixel + 1) * (kAnnotationUnit / 2); };
-  const std::vector<PaintedRegion> regions = regions_to_paint(annotations, classes);
   LabelImage mask(grid.placement().width, grid.placement().height);
-  std::vector<std::int64_t> columns(static_cast<std::size_t>(mask.width()));
-  for (std::int64_t x = 0; x < mask.width(); ++x) columns[x] = centre(grid.raster_column(x));
-  for (std::int64_t top = 0; top < mask.height(); top += kBandRows) {
-    std::vector<std::int64_t> rows(
-        static_cast<std::size_t>(std::min(kBandRows, mask.height() - top)));
-    for (std::int64_t y = 0; y < std::ssize(rows); ++y) rows[y] = centre(grid.raster_row(top + y));
-    const std::vector<std::uint8_t> band = Painter(columns, rows).paint(regions);
-    for (std::int64_t y = 0; y < std::ssize(rows); ++y)
-      mask.add_row(top + y, band.data() + y * mask.width());
-  }
+  paint_pixels(grid, regions_to_paint(annotations, classes), LabelMap::kNone,
+               [&](std::int64_t y, auto pixels) { mask.add_row(y, pixels.data()); });
   return mask;
+}
+
+ObjectMap draw_objects(const CellGrid& grid, const Annotations& annotations,
+                       std::span<const std::string> classes, const LabelRule& rule) {
+  std::vector<PaintedRegion> regions = regions_to_paint(annotations, classes);
+  std::uint32_t keys = 0;
+  for (PaintedRegion& one : regions)
+    one.number = one.number == LabelMap::kNone || is_ground(rule, classes[one.number]) ? 0 : ++keys;
+  std::vector<ObjectRun> runs;
+  paint_pixels(grid, regions, 0U,
+               [&](std::int64_t y, auto pixels) { add_object_runs(pixels, 0, y, runs); });
+  return {grid.placement().width, grid.placement().height, std::move(runs),
+          ObjectMap::Numbers::by_rows};
 }
 
 }  // namespace frag

@@ -109,7 +109,7 @@ void OutlineList::attempt(const std::string& feature, const std::function<void()
   } catch (const OddOutline& odd) {
     if (found.odd++ == 0) found.first_odd = feature + ": " + odd.what();
     if (AnnotationRing ring = box ? box() : AnnotationRing(); !ring.empty()) {
-      found.unknown.push_back({"", {std::move(ring)}});
+      found.unknown.push_back({.class_name = "", .rings = {std::move(ring)}, .is_unread = true});
     } else if (dynamic_cast<const EmptyOutline*>(&odd) == nullptr) {
       ++found.unplaced;
     }

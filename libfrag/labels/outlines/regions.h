@@ -48,6 +48,7 @@ struct Region {
   std::vector<AnnotationRing> rings;
   std::vector<AnnotationRing> cut_outs{};  // they may overlap each other and the edge
   AnnotationPlane plane{};
+  bool is_unread = false;  // it is only the box around an outline that cannot be read
 };
 
 enum class OutlineFormat { geojson, asap, aperio, labelme, imagej, coco, via, yolo };

@@ -1,0 +1,152 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "libfrag/image/objects/object_levels.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <map>
+
+#include "libfrag/base/stop.h"
+
+namespace frag {
+namespace {
+
+// For each pixel of a square, the nearest object within the reach of rings.
+class NearestObjects {
+ public:
+  NearestObjects(const Box& square, int reach)
+      : square_(square),
+        reach_(reach),
+        objects_(static_cast<std::size_t>(square.width * square.height)),
+        distances_(objects_.size(), beyond()) {}
+
+  void add(const ObjectRun& run) {
+    const Box near =
+        common_part(widened({run.begin, run.y, run.end - run.begin, 1}, reach_), square_);
+    for (std::int64_t y = near.y; y < near.y + near.height; ++y) {
+      for (std::int64_t x = near.x; x < near.x + near.width; ++x) {
+        const std::int64_t across = std::max({std::int64_t{0}, run.begin - x, x + 1 - run.end});
+        const std::int64_t distance = across * across + (y - run.y) * (y - run.y);
+        const std::size_t at = place_of(x - square_.x, y - square_.y);
+        if (distance >= distances_[at]) continue;
+        distances_[at] = static_cast<std::uint16_t>(distance);
+        objects_[at] = run.object;
+      }
+    }
+  }
+
+  // Calls visit(x, y, object, is_inside) for the pixels of objects and rings, from the corner.
+  template <class Visit>
+  void for_each(const Visit& visit) const {
+    for (std::int64_t y = 0; y < square_.height; ++y) {
+      for (std::int64_t x = 0; x < square_.width; ++x) {
+        const int distance = distances_[place_of(x, y)];
+        if (distance == 0 || (distance > kGapOfRing * kGapOfRing && distance < beyond()))
+          visit(x, y, objects_[place_of(x, y)], distance == 0);
+      }
+    }
+  }
+
+ private:
+  std::uint16_t beyond() const { return static_cast<std::uint16_t>(reach_ * reach_ + 1); }
+  std::size_t place_of(std::int64_t x, std::int64_t y) const {
+    return static_cast<std::size_t>(y * square_.width + x);
+  }
+
+  const Box square_;
+  const int reach_;
+  std::vector<std::uint32_t> objects_;
+  std::vector<std::uint16_t> distances_;  // squared
+};
+
+class LevelSums {
+ public:
+  LevelSums(const ObjectMap& objects, const LevelSource& source)
+      : objects_(objects),
+        source_(source),
+        sums_(objects.objects().size() * source.channels),
+        rings_(objects.objects().size()) {}
+
+  void add(const Box& square) {
+    const int reach = kGapOfRing + source_.ring;
+    std::map<std::uint8_t, std::vector<ObjectRun>> layers;
+    objects_.for_each_run(widened(square, reach), [&](const ObjectRun& run) {
+      layers[source_.by_class ? objects_.objects()[run.object].class_number : 0].push_back(run);
+    });
+    if (layers.empty()) return;
+    const Image levels = source_.read(square);
+    const Image outside = source_.region != nullptr ? source_.region->part(square) : Image();
+    bits_ = levels.bits();
+    for (const auto& [layer, runs] : layers) {
+      NearestObjects nearest(square, reach);
+      for (const ObjectRun& run : runs) nearest.add(run);
+      nearest.for_each([&](std::int64_t x, std::int64_t y, std::uint32_t object, bool is_inside) {
+        if (!is_inside && !outside.empty() && outside.row(y)[x] != 0) return;
+        const std::int64_t first = x * levels.channels();
+        bits_ == 16 ? add_pixel(levels.row16(y) + first, object, is_inside)
+                    : add_pixel(levels.row(y) + first, object, is_inside);
+      });
+    }
+  }
+
+  std::vector<ObjectLevels> finish() const {
+    std::vector<int> highest(source_.channels);
+    for (std::size_t i = 0; i < sums_.size(); ++i)
+      highest[i % highest.size()] = std::max(highest[i % highest.size()], sums_[i].highest);
+    std::vector<ObjectLevels> all;
+    all.reserve(sums_.size());
+    for (const Sums& one : sums_) {
+      const std::size_t object = all.size() / source_.channels;
+      const bool is_full =
+          one.highest == highest[all.size() % source_.channels] && is_top(one.highest);
+      all.push_back(
+          {one.inside, one.ring / rings_[object],
+           is_full ? one.at_highest / static_cast<double>(objects_.objects()[object].area) : 0});
+    }
+    return all;
+  }
+
+ private:
+  struct Sums {
+    double inside = 0, ring = 0, at_highest = 0;
+    int highest = 0;
+  };
+
+  template <class Sample>
+  void add_pixel(const Sample* levels, std::uint32_t object, bool is_inside) {
+    rings_[object] += is_inside ? 0 : 1;
+    for (Sums& one : std::span(sums_).subspan(object * source_.channels, source_.channels)) {
+      const int level = *levels++;
+      (is_inside ? one.inside : one.ring) += level;
+      if (!is_inside || level < one.highest) continue;
+      one.at_highest = level > one.highest ? 1 : one.at_highest + 1;
+      one.highest = level;
+    }
+  }
+
+  // Some cameras shift their 12 or 14 bits to the top.
+  bool is_top(int level) const {
+    constexpr std::array kOfSixteenBits{1023, 4095, 16383, 32767, 65520, 65532, 65535};
+    return bits_ == 8 ? level == UINT8_MAX : std::ranges::count(kOfSixteenBits, level) > 0;
+  }
+
+  const ObjectMap& objects_;
+  const LevelSource& source_;
+  std::vector<Sums> sums_;
+  std::vector<double> rings_;  // their pixels
+  int bits_ = 8;
+};
+
+}  // namespace
+
+std::vector<ObjectLevels> measure_levels(const ObjectMap& objects, const LevelSource& source) {
+  constexpr std::int64_t kEdgeOfSquares = 1024;
+  LevelSums sums(objects, source);
+  for (const Box& square : squares_of(objects.width(), objects.height(), kEdgeOfSquares)) {
+    throw_if_stopped();
+    sums.add(square);
+  }
+  return sums.finish();
+}
+
+}  // namespace frag
