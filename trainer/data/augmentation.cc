@@ -44,15 +44,16 @@ struct Strength {
   double Augmentation::*value;
   double usual, most;
 };
-constexpr std::array<Strength, 9> kStrengths{{{"light", &Augmentation::light, 0.2, 1},
-                                              {"blur", &Augmentation::blur, 1, 100},
-                                              {"noise", &Augmentation::noise, 0.05, 1},
-                                              {"colour", &Augmentation::colour, 0.2, 1},
-                                              {"erase", &Augmentation::erase, 0.25, 1},
-                                              {"shift", &Augmentation::shift, 2, 100},
-                                              {"stain", &Augmentation::stain, 0.15, 1},
-                                              {"contrast", &Augmentation::contrast, 0.7, 2},
-                                              {"degrade", &Augmentation::degrade, 1, 10}}};
+constexpr std::array<Strength, 10> kStrengths{{{"light", &Augmentation::light, 0.2, 1},
+                                               {"blur", &Augmentation::blur, 1, 100},
+                                               {"noise", &Augmentation::noise, 0.05, 1},
+                                               {"colour", &Augmentation::colour, 0.2, 1},
+                                               {"erase", &Augmentation::erase, 0.25, 1},
+                                               {"shift", &Augmentation::shift, 2, 100},
+                                               {"stain", &Augmentation::stain, 0.15, 1},
+                                               {"contrast", &Augmentation::contrast, 0.7, 2},
+                                               {"degrade", &Augmentation::degrade, 1, 10},
+                                               {"zoom", &Augmentation::zoom, 0.5, 1}}};
 
 struct Switch {
   const char* word;
@@ -67,7 +68,7 @@ constexpr std::array<Switch, 4> kSwitches{{{"mirror", &Augmentation::mirror},
   throw Error(
       Errc::usage,
       "--augment " + std::string(text) + ": " + why +
-          "; use none, or a comma-separated list of mirror, alternate, turns, rotate, shift, "
+          "; use none, or a comma-separated list of mirror, alternate, turns, rotate, zoom, shift, "
           "light, contrast, blur, noise, degrade, colour, stain and erase, optionally with a "
           "strength, as in light:0.3");
 }
@@ -346,6 +347,7 @@ Augmentation parse_augmentation(std::string_view text) {
   }
   if (augmentation.shift != std::floor(augmentation.shift))
     refuse(text, "shift takes a whole number of pixels");
+  if (augmentation.zoom > 0 && !augmentation.rotate) refuse(text, "zoom needs rotate");
   if (augmentation.alternate && (augmentation.mirror || augmentation.turns))
     refuse(text, "mirror and turns draw their mirroring, so they do not go with alternate");
   return augmentation;

@@ -47,6 +47,9 @@ struct Augmentation {
   // A worse image: every fourth fragment is blurred by up to twice this many pixels, and every
   // fourth gets noise of up to a tenth of this share of the range.
   double degrade = 0;
+  // With `rotate`, for a network of pixels: the most that the logarithm of the magnification
+  // varies.
+  double zoom = 0;
 
   bool changes_pixels() const {
     return light > 0 || blur > 0 || noise > 0 || colour > 0 || stain > 0 || erase > 0 ||
@@ -57,8 +60,8 @@ struct Augmentation {
 
 // Parses comma-separated words, with an optional strength after a colon: "turns",
 // "mirror,light:0.3,noise", "none". Default strengths: light 0.2, blur 1, noise 0.05, colour 0.2,
-// stain 0.15, erase 0.25, shift 2, contrast 0.7, degrade 1. Throws Errc::usage that lists the
-// words.
+// stain 0.15, erase 0.25, shift 2, contrast 0.7, degrade 1, zoom 0.5. Throws Errc::usage that
+// lists the words.
 Augmentation parse_augmentation(std::string_view text);
 
 // The inverse of parse_augmentation, with every strength stated; "none" if nothing is on.

@@ -31,7 +31,7 @@ ModelCard card_of_data(const std::string& model, const Catalog& catalog,
                  .levels = facts.levels,
                  .scales_to_nearest = facts.pixel_sizes.has_value()};
   if (sample.shape().window == 0) return card;
-  card.target = Target::pixel;
+  card.target = sample.shape().depths ? Target::object : Target::pixel;
   card.shrink = sample.shape().window / card.input;
   card.labels = catalog.recipe().labels;
   card.textures.reset();

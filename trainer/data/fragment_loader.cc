@@ -66,7 +66,7 @@ std::optional<std::uint64_t> PassAugmenter::free_turns() const {
 }
 
 TileView PassAugmenter::window(FragmentId id, std::uint64_t place) const {
-  return window_of(catalog_, id, plan_.shape.window, seed_at(place), plan_.augment.rotate);
+  return window_of(catalog_, id, plan_.shape.window, seed_at(place), plan_.augment);
 }
 
 Image PassAugmenter::changed(const Image& pixels, std::uint64_t place) const {
@@ -150,6 +150,7 @@ class FragmentLoader::EpochReader {
     }
     request.free_turns = augmenter_.free_turns();
     request.masks = plan_.shape.window > 0;
+    request.depths = plan_.shape.depths;
     if (request.masks) {
       request.view = [this](const Fragment& fragment) {
         return augmenter_.window(fragment.id, place_of(fragment.number));

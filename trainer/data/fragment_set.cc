@@ -139,11 +139,14 @@ FragmentSet read_fragments(Access& access, const SampleSpec& spec, InputShape sh
                            const SampleList* instead) {
   FragmentSet set(shape);
   Progress progress(what, spec.count.value_or(0), "fragments");
-  ReadRequest request{
-      .spec = spec, .instead = instead, .masks = shape.window > 0, .cancelled = cancelled};
+  ReadRequest request{.spec = spec,
+                      .instead = instead,
+                      .masks = shape.window > 0,
+                      .depths = shape.depths,
+                      .cancelled = cancelled};
   if (request.masks)
     request.view = [&](const Fragment& one) {
-      return window_of(access.catalog(), one.id, shape.window, one.number, false);
+      return window_of(access.catalog(), one.id, shape.window, one.number, {});
     };
   access.read(request, [&](Fragment fragment) {
     throw_if_stopped();

@@ -23,7 +23,8 @@ inline InputShape shape_of(const ModelCard& card) {
           .channels = card.channels,
           .bits = card.bits,
           .pads = card.pads,
-          .window = card.input * card.shrink};
+          .window = card.input * card.shrink,
+          .depths = task_of(card.target).has_depths};
 }
 
 // That of a new network for the dataset.
@@ -32,6 +33,7 @@ inline InputShape shape_to_train(const Catalog& catalog, std::int64_t edge, cons
   InputShape shape = natural_shape(catalog, edge);
   shape.pads = spec.pad;
   if (task_of(target).has_maps) shape.window = edge * spec.shrink;
+  shape.depths = task_of(target).has_depths;
   return shape;
 }
 

@@ -28,7 +28,8 @@ InputShape requested_shape(const Json& json) {
       .channels = fields.integer("channels", 1, kMostChannels),
       .bits = static_cast<int>(fields.integer("bits", 8, 16)),
       .pads = fields.truth("pads"),
-      .window = fields.has("window") ? fields.integer("window", 1, kLargestInputOfPart) : 0};
+      .window = fields.has("window") ? fields.integer("window", 1, kLargestInputOfPart) : 0,
+      .depths = fields.has("depths") && fields.truth("depths")};
   if (shape.bits % 8 != 0) fields.fail("bits", "must be 8 or 16");
   return shape;
 }
@@ -109,7 +110,7 @@ class TrainingBatches : public TaskBatches {
       std::optional<TileView> view;
       if (plan_.shape.window > 0) {
         view = augmenter.window(id, place);
-        append_levels(augmenter.changed_mask(source_.mask(id, *view), place),
+        append_levels(augmenter.changed_mask(source_.mask(id, *view, plan_.shape.depths), place),
                       augmenter.symmetry(id, place), masks);
       } else if (turns) {
         view = free_view(catalog, *turns, position, id);

@@ -30,7 +30,7 @@ struct BatchSource {
   const Catalog& catalog;
   std::function<SampleList(const SampleSpec&)> draw;
   std::function<std::shared_ptr<const DecodedSource>(std::uint32_t source)> pixels;
-  std::function<Image(FragmentId id, const TileView& view)> mask;
+  std::function<Image(FragmentId id, const TileView& view, bool depths)> mask;
 };
 
 enum class BatchForm { raw, packed };

@@ -7,12 +7,11 @@
 #include "libfrag/base/random.h"
 #include "libfrag/export/fragment_table.h"
 #include "libfrag/image/geometry/free_turn.h"
-#include "trainer/data/augmentation.h"
 
 namespace frag::trainer {
 
 TileView window_of(const Catalog& catalog, FragmentId id, std::int64_t edge, std::uint64_t seed,
-                   bool rotates) {
+                   const Augmentation& augment) {
   constexpr double kMostZoom = 0.2;
   // Interpolation blurs, so some windows keep the pixels that a prediction will see.
   constexpr double kShareUnturned = 0.25;
@@ -26,9 +25,10 @@ TileView window_of(const Catalog& catalog, FragmentId id, std::int64_t edge, std
   const TileFrame tile = tiling.frame(address.tile);
   place.x += std::llround(up_to(static_cast<double>(std::max(tile.width, edge / 2)) / 2));
   place.y += std::llround(up_to(static_cast<double>(std::max(tile.height, edge / 2)) / 2));
-  if (rotates && random.uniform() >= kShareUnturned) {
+  if (augment.rotate && random.uniform() >= kShareUnturned) {
     angle = drawn_angle(seed);
-    place.edge = std::llround(static_cast<double>(edge) * (1 + up_to(kMostZoom)));
+    const double zoom = augment.zoom > 0 ? std::exp(up_to(augment.zoom)) : 1 + up_to(kMostZoom);
+    place.edge = std::llround(static_cast<double>(edge) * zoom);
     place.inset = place.edge * 2 / 5;  // so that the source's corners are seen too
   }
   return {angle, frame_around(tiling.width(), tiling.height(), place, angle)};

@@ -145,7 +145,7 @@ std::vector<float> spread_colours(const std::vector<float>& weights, std::size_t
 
 // Whether the weights are only the encoder of the card's network.
 bool is_encoder_for(const Pretrained& pretrained, const ModelCard& card) {
-  return card.shrink > 0 && pretrained.target() != card.target;
+  return card.shrink > 0 && !task_of(pretrained.target()).has_maps;
 }
 
 void adopt_own(Pretrained& pretrained) {
@@ -192,7 +192,8 @@ void adopt_published(Pretrained& pretrained, const HubSettings& hub) {
 
 bool Pretrained::has_head_for(const ModelCard& other) const {
   return card && card->views.empty() && card->classes == other.classes &&
-         card->depths == other.depths && (!transformer || *transformer == card->transformer);
+         card->target == other.target && card->depths == other.depths &&
+         (!transformer || *transformer == card->transformer);
 }
 
 SeenSources Pretrained::seen() const {
@@ -253,7 +254,7 @@ std::string model_of(const Pretrained& pretrained, const std::optional<std::stri
 
 std::int64_t input_of(const Pretrained& pretrained, const std::string& model) {
   const ModelInfo& info = model_info(model);
-  const bool fits = pretrained.target() == info.target;
+  const bool fits = task_of(pretrained.target()).has_maps == task_of(info.target).has_maps;
   return pretrained.input > 0 && fits ? pretrained.input : info.input;
 }
 

@@ -76,6 +76,7 @@ Json describe_lists(const ModelCard& card, Json lists) {
              {"deviation", card.deviation},
              {"lists", std::move(lists)}};
   if (card.shrink > 0) calls["input"]["window"] = shape_of(card).window;
+  if (shape_of(card).depths) calls["input"]["depths"] = true;
   return calls;
 }
 

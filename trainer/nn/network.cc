@@ -60,11 +60,14 @@ const models::Kind& kind_of(const ModelCard& card, const std::string& what) {
   const bool has_maps = task_of(kind->target).has_maps;
   if (has_maps && card.shrink == 0) {
     throw Error(Errc::usage,
-                "the model unet gives a class to each pixel, so it is no encoder of images; only "
-                "auto, fit, sweep and submit train it");
+                "the model " + card.model +
+                    " gives a class to each pixel, so it is no encoder of images; only "
+                    "auto, fit, sweep and submit train it");
   }
   if (!has_maps && card.shrink > 0)
     throw Error(Errc::bad_input, what + ": only the model unet has a shrink");
+  if (task_of(kind->target).has_depths != task_of(card.target).has_depths)
+    throw Error(Errc::bad_input, what + ": the key \"objects\" does not fit the model");
   const bool has_patches = card.model == kTransformer;
   const std::int64_t smallest = has_patches ? card.transformer.patch : kind->smallest_input;
   if (card.input < smallest) {
@@ -523,6 +526,10 @@ std::vector<float> Network::probabilities(const FragmentSet& set, int views) {
 
 void Network::set_temperature(double temperature) {
   impl_->card.temperature = temperature;
+}
+
+void Network::set_thresholds(const ObjectThresholds& thresholds) {
+  impl_->card.objects = thresholds;
 }
 
 void Network::set_colours(ColourNumbers colours) {

@@ -97,6 +97,7 @@ struct ActivationMaps {
 struct PixelAnswers {
   std::vector<float> probabilities;  // [classes, rows, columns]
   std::vector<float> features;       // [kUnetFeatures, rows / kUnetCell, columns / kUnetCell]
+  std::vector<float> depths{};       // [rows, columns], from 0 to 1; only from a network of objects
 };
 
 // Over the labelled fragments or pixels of a set, without the temperature.
@@ -258,6 +259,7 @@ class Network {
 
   // These change the card. See fitted_temperature() in metrics/calibration.h, and data/texture.h.
   void set_temperature(double temperature);
+  void set_thresholds(const ObjectThresholds& thresholds);
   void set_colours(ColourNumbers colours);
   void set_precision(Precision precision);
   void set_textures(std::optional<TextureDistribution> textures);

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "libfrag/base/stop.h"
+#include "libfrag/image/objects/object_depths.h"
 #include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/metrics/scores.h"
 #include "trainer/nn/models/unet_shape.h"
@@ -57,6 +58,12 @@ at::Tensor in_symmetry(at::Tensor x, int symmetry, bool back) {
   return transposes && back ? x.transpose(2, 3) : x;
 }
 
+// The probabilities, and then the depth if there is one.
+at::Tensor answers_of(const at::Tensor& logits, std::int64_t classes) {
+  if (logits.size(1) == classes) return logits.softmax(1);
+  return at::cat({logits.slice(1, 0, classes).softmax(1), logits.slice(1, classes).sigmoid()}, 1);
+}
+
 }  // namespace
 
 PixelAnswers Network::map_pixels(const Image& image, int views) {
@@ -74,16 +81,19 @@ PixelAnswers Network::map_pixels(const Image& image, int views) {
     const std::int64_t places = one.maps.size(2) * models::kUnetCell / image.height();
     features.push_back(at::avg_pool2d(one.maps.to(at::kFloat), places));
   };
+  const std::int64_t classes = std::ssize(card().classes);
   at::Tensor sum;
   for (int symmetry = 0; symmetry < views; ++symmetry) {
     throw_if_stopped();
     const at::Tensor seen =
         in_symmetry(x, symmetry, false).contiguous(at::MemoryFormat::ChannelsLast);
     const at::Tensor logits = impl_->model->map_pixels(seen, symmetry == 0 ? describe : nullptr);
-    const at::Tensor own = in_symmetry(logits.to(at::kFloat).softmax(1), symmetry, true);
+    const at::Tensor own = in_symmetry(answers_of(logits.to(at::kFloat), classes), symmetry, true);
     sum = symmetry == 0 ? own : sum.add_(own);
   }
-  return {finite_floats(views == 1 ? sum : sum.div_(views)), finite_floats(at::cat(features, 1))};
+  if (views > 1) sum.div_(views);
+  return {finite_floats(sum.slice(1, 0, classes)), finite_floats(at::cat(features, 1)),
+          finite_floats(sum.slice(1, classes))};
 }
 
 void Network::weigh_classes(std::span<const double> factors) {
@@ -102,6 +112,7 @@ SetScore Network::score(const FragmentSet& set) {
             cross_entropy(probabilities, set.labels()), std::move(own)};
   }
   constexpr double kLeastProbability = 1e-12;
+  const std::size_t codes = set.shape().depths ? kDepthCodes : 1;
   double labelled = 0;
   SetScore sums;
   for (std::size_t i = 0; i < set.size(); ++i) {
@@ -112,7 +123,7 @@ SetScore Network::score(const FragmentSet& set) {
       std::size_t best = pixel;
       for (std::size_t at = pixel; at < planes.size(); at += mask.size())
         best = planes[at] > planes[best] ? at : best;
-      const std::size_t right = mask[pixel] * mask.size() + pixel;
+      const std::size_t right = mask[pixel] / codes * mask.size() + pixel;
       ++labelled;
       sums.accuracy += best == right ? 1 : 0;
       sums.cross_entropy -= std::log(std::max<double>(planes.at(right), kLeastProbability));

@@ -19,6 +19,7 @@ Box = tuple[int, int, int, int]  # x, y, width, height
 Classes = npt.NDArray[np.uint8]
 Floats = npt.NDArray[np.float32]
 CELLS_OF_EDGE, LEAST_CELLS, WHOLE_BLOCK = 8, 4, -1  # as in trainer/model/pixels/
+FULL_DEPTH = 100  # as in libfrag/image/objects/watershed.h
 
 
 def compute_parcels(
@@ -56,7 +57,9 @@ def _map(network: Network, entry: Json, parcel: Batch) -> Iterator[tuple[str, by
 
     with torch.no_grad():
         logits = network(parcel.normalised(network.calls), describe=describe)
-    probabilities = logits.contiguous().softmax(1).cpu()
+    has_depths = network.calls["input"].get("depths")
+    probabilities = (logits[:, :-1] if has_depths else logits).contiguous().softmax(1).cpu()
+    depths = logits[:, -1:].sigmoid().cpu() if has_depths else None
     features = torch.cat(planes, 1)[0].cpu().numpy()
     image = _cells_under(entry["image"], cell * shrink)
     for tile in entry["tiles"]:
@@ -64,10 +67,10 @@ def _map(network: Network, entry: Json, parcel: Batch) -> Iterator[tuple[str, by
         box = x - entry["known"][0], y - entry["known"][1], width, height
         own = _enlarged(probabilities, box, shrink)
         classes = own.argmax(0).astype(np.uint8)
-        flat = classes.ravel()
-        ends = np.append(np.flatnonzero(flat[1:] != flat[:-1]) + 1, flat.size)
-        runs = (ends << 8 | flat[ends - 1]).astype("<u4").tobytes()
+        runs = _runs(classes)
         yield "runs", runs
+        if depths is not None:
+            yield "depths", _runs(np.rint(FULL_DEPTH * _enlarged(depths, box, shrink)).astype("u1"))
         yield "tiles", np.array([*tile["box"], len(runs)], "<i8").tobytes()
         yield "sums", own.sum((1, 2), dtype=np.float64).tobytes()
         x, y, width, height = _cells_under(box, cell * shrink)
@@ -76,6 +79,12 @@ def _map(network: Network, entry: Json, parcel: Batch) -> Iterator[tuple[str, by
         if tile["block"] and not is_narrow:
             for row in _blocks(features[:, y : y + height, x : x + width], classes, block):
                 yield "blocks", row.astype("<f4").tobytes()
+
+
+def _runs(numbers: Classes) -> bytes:
+    flat = numbers.ravel()
+    ends = np.append(np.flatnonzero(flat[1:] != flat[:-1]) + 1, flat.size)
+    return bytes((ends << 8 | flat[ends - 1]).astype("<u4").tobytes())
 
 
 def _enlarged(probabilities: Tensor, box: Box, shrink: int) -> Floats:

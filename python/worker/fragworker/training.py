@@ -37,6 +37,7 @@ ABILITIES = [
 
 DIVERGED_LOSS = 1e300  # tells the aggregator that the training has diverged
 UNLABELLED = 255  # in masks
+DEPTH_CODES, WEIGHT_OF_DEPTH = 16, 4  # a mask of objects has class * DEPTH_CODES + depth
 
 
 class Steps(Protocol):
@@ -139,6 +140,8 @@ def _step(
     optimiser.zero_grad(set_to_none=True)
     logits = network(x, rows / outline["usual_rows"])
     loss_of = _loss_of_items if batch.masks is None else _loss_of_pixels
+    if network.calls["input"].get("depths"):
+        loss_of = _loss_of_objects
     loss, correct = loss_of(logits, batch, outline, local)
     loss.backward()
     if local["clip"] > 0:
@@ -205,6 +208,25 @@ def _loss_of_pixels(
     return entropy + 1 - ((2 * both + 1) / (sizes + 1)).mean(), len(labels) * right / max(
         1, labelled
     )
+
+
+def _loss_of_objects(
+    logits: Tensor, batch: Batch, outline: Json, local: Json
+) -> tuple[Tensor, float]:
+    """The same, plus the cross entropy of the depths."""
+    codes = torch.from_numpy(batch.masks)
+    labelled = codes != UNLABELLED
+    classes = codes.div(DEPTH_CODES, rounding_mode="trunc").masked_fill(~labelled, UNLABELLED)
+    loss, right = _loss_of_pixels(
+        logits[:, :-1], replace(batch, masks=classes.numpy()), outline, local
+    )
+    of_depths = functional.binary_cross_entropy_with_logits(
+        logits[:, -1],
+        (codes % DEPTH_CODES / (DEPTH_CODES - 1)).to(logits),
+        labelled.to(logits),
+        reduction="sum",
+    )
+    return loss + WEIGHT_OF_DEPTH * of_depths / max(1, int(labelled.sum())), right
 
 
 def _change(network: Network, start: Weights) -> dict[str, Tensor]:

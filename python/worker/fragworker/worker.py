@@ -34,7 +34,7 @@ from .weights import write_result
 log = logging.getLogger(__name__)
 
 ABILITIES = [
-    *("calls", f"format={FORMAT}", "features", "predict", "probe"),
+    *("calls", f"format={FORMAT}", "features", "predict", "probe", "objects"),
     *(f"operator={name}" for name in OPERATORS),
     *training.ABILITIES,
 ]

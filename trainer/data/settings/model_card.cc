@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/data/settings/model_card.h"
 
+#include <algorithm>
 #include <cmath>
 
 #include "libfrag/base/text.h"
@@ -27,6 +28,16 @@ Levels levels_from_json(const Json& json, const std::string& what) {
   require(levels.low >= 0 && levels.high > 0 && levels.dimmest > 0, what,
           "a level is out of range");
   return levels;
+}
+
+ObjectThresholds thresholds_from_json(const Json& json, const std::string& what) {
+  const ObjectThresholds read{json_get<double>(json, "least_depth", what),
+                              json_get<double>(json, "prominence", what),
+                              json_get<double>(json, "least_area", what)};
+  require(std::min({read.least_depth, read.prominence, read.least_area}) >= 0 &&
+              std::max(read.least_depth, read.prominence) <= 1,
+          what, "a threshold is out of range");
+  return read;
 }
 
 }  // namespace
@@ -58,6 +69,11 @@ Json to_json_for_others(const ModelCard& card) {
   if (card.pixel_sizes) json["pixel_sizes"] = to_json(*card.pixel_sizes);
   if (card.pads) json["pad"] = true;
   if (card.shrink > 0) json["shrink"] = card.shrink;
+  if (task_of(card.target).has_depths) {
+    json["objects"] = {{"least_depth", card.objects.least_depth},
+                       {"prominence", card.objects.prominence},
+                       {"least_area", card.objects.least_area}};
+  }
   if (card.scales_to_nearest) json["scaling"] = "nearest";
   if (!card.dyes.empty()) json["dyes"] = card.dyes;
   if (card.files != TrainingFiles())
@@ -142,6 +158,10 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
                 ", with a recipe and at most 255 classes");
     if (json.contains("labels"))
       card.labels = label_rule_from_json(json["labels"], what + ": key \"labels\"");
+    if (json.contains("objects")) {
+      card.target = Target::object;
+      card.objects = thresholds_from_json(json["objects"], what + ": key \"objects\"");
+    }
   }
   card.dyes = json_get_or<std::vector<std::string>>(json, "dyes", {}, what);
   require(card.dyes.empty() || (card.recipe && card.dyes.size() == card.recipe->picked.size()),

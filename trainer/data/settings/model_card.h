@@ -29,6 +29,7 @@
 //   "colours"       the number of each class's colour, by name; absent: the number of the class
 //   "shrink"        it gives a class to each pixel, and sees images this many times smaller
 //   "labels"        with "shrink": how the masks of its training were read
+//   "objects"       with "shrink": it also gives depths, and these are its ObjectThresholds
 //   "verdict"       the figures of its verdict (evaluation/verdict/verdict.h)
 // If "model" is "torchscript", also "module_sha256": the digest of the module's file. "recipe"
 // holds the keys of docs/reference/recipes.md that say how fragments are cut and from what; older
@@ -82,6 +83,14 @@ struct TrainingFiles {
   bool operator==(const TrainingFiles&) const = default;
 };
 
+// How a map of depths becomes objects; see Separation in libfrag/image/objects/watershed.h.
+struct ObjectThresholds {
+  double least_depth = 0.4, prominence = 0.15;
+  double least_area = 10;
+
+  bool operator==(const ObjectThresholds&) const = default;
+};
+
 struct ModelCard {
   std::string model;                 // a name that `fragtrain models` lists
   std::vector<std::string> classes;  // by class number; at least 2
@@ -118,6 +127,7 @@ struct ModelCard {
   std::int64_t shrink = 0;  // at least 1 for a network of pixels, and else 0
   LabelRule labels = {};    // for such a network
   TrainingFiles files = {};
+  ObjectThresholds objects = {};  // for a network of objects
 
   bool operator==(const ModelCard&) const = default;
 };

@@ -16,8 +16,9 @@
 namespace frag::trainer {
 
 enum class Target {
-  item,   // a fragment, an image or a group of images
-  pixel,  // each pixel of an image
+  item,    // a fragment, an image or a group of images
+  pixel,   // each pixel of an image
+  object,  // each object of an image, also where they touch
 };
 
 struct TaskFacts {
@@ -26,10 +27,13 @@ struct TaskFacts {
   // Its labels and answers are maps of an image. So fragments bring their masks, a network gives a
   // plane for each class, and a result keeps label images.
   bool has_maps;
+  // Its masks and its network have the depths of objects too (libfrag/image/objects/).
+  bool has_depths = false;
 };
 
-inline constexpr std::array kTasks{TaskFacts{.unit = "", .has_maps = false},
-                                   TaskFacts{.unit = "pixel", .has_maps = true}};
+inline constexpr std::array kTasks{
+    TaskFacts{.unit = "", .has_maps = false}, TaskFacts{.unit = "pixel", .has_maps = true},
+    TaskFacts{.unit = "object", .has_maps = true, .has_depths = true}};
 
 constexpr const TaskFacts& task_of(Target target) {
   return kTasks[static_cast<std::size_t>(target)];

@@ -77,7 +77,7 @@ rounds::Abilities abilities_of(const WorkerOptions& options, const Learner& lear
   rounds::Abilities can = options.data.empty() ? learner.kinds() : rounds::Abilities();
   if (!can.empty()) can.insert(can.end(), {rounds::kReadsHosted, rounds::kProbes});
   if (!options.data.empty()) can.emplace_back(rounds::kHasOwnData);
-  can.emplace_back(rounds::kSendsBits);
+  can.insert(can.end(), {rounds::kSendsBits, rounds::kKnowsObjects});
   return can;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "trainer/model/objects/separation.h"
 #include "trainer/model/parts/even_area.h"
 #include "trainer/model/pixels/pixel_parcels.h"
 
@@ -48,6 +49,9 @@ class EvenTiles {
     for (const EvenArea::Spot& spot : area.samples()) {
       if (!is_ground(samples_.emplace_back(sample_at(spot, 2 * kSpeck)))) return {};
     }
+    if (!samples_.empty() && !samples_.front().depths.empty() &&
+        classes_of_objects(classifier_.card)[static_cast<std::uint8_t>(ground())])
+      return {};  // the inside of an object needs its depths
     ComputedPart result;
     for (std::size_t i = 0; i < even.size(); ++i)
       look_at_specks(even[i]) ? add(even[i], samples_[i % samples_.size()], result)
@@ -124,6 +128,7 @@ class EvenTiles {
     MappedTile made{
         .classes = Image::from_packed(std::string(pixels, ground()), box.width, box.height, 1),
         .feature_sums = sample.feature_sums};
+    if (!sample.depths.empty()) made.depths = Image(box.width, box.height, 1);
     std::vector<double> sums = sums_of_planes(sample.probabilities, sample.box, sample.box);
     for (const double sum : sums) {
       if (wanted_.probabilities)
@@ -135,8 +140,11 @@ class EvenTiles {
     }
     if (const std::optional<MappedSample>& patch = even.patch) {
       const Box place = box_within(patch->box, box);
-      for (std::int64_t y = 0; y < place.height; ++y)
-        std::copy_n(patch->classes.row(y), place.width, made.classes.row(place.y + y) + place.x);
+      for (Image MappedTile::*plane : {&MappedTile::classes, &MappedTile::depths}) {
+        const Image& own = (*patch).*plane;
+        for (std::int64_t y = 0; y < own.height(); ++y)
+          std::copy_n(own.row(y), place.width, (made.*plane).row(place.y + y) + place.x);
+      }
       std::ranges::transform(sums, sums_of_planes(patch->probabilities, place, place), sums.begin(),
                              std::plus());
       std::ranges::transform(made.feature_sums, patch->feature_sums, made.feature_sums.begin(),

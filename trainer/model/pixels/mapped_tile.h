@@ -17,6 +17,7 @@ struct MappedTile {
   std::vector<float> probabilities{};    // [classes, pixels]
   std::vector<DescribedBlock> blocks{};  // only if they are wanted
   std::vector<double> feature_sums{};    // over its pixels; the same
+  Image depths{};                        // grey, up to kFullDepth; only from a network of objects
 };
 
 }  // namespace frag::trainer

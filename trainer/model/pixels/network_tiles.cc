@@ -10,7 +10,8 @@
 #include <vector>
 
 #include "libfrag/dataset/fragment_shape.h"
-#include "libfrag/image/label_image.h"
+#include "libfrag/image/mat.h"
+#include "libfrag/image/objects/watershed.h"
 #include "libfrag/image/resize.h"
 #include "trainer/data/fragment_set.h"
 #include "trainer/model/pixels/planes.h"
@@ -50,8 +51,14 @@ MappedRegion::MappedRegion(Network& network, const MapInput& input, int views)
       answers_(network.map_pixels(input.pixels, views)) {}
 
 MappedTile MappedRegion::tile(const Box& box, std::int64_t block, bool with_features) const {
-  MappedTile made{.probabilities = probabilities_in(box)};
+  MappedTile made{.probabilities = planes_in(answers_.probabilities, box)};
   made.classes = most_probable_classes(made.probabilities, box);
+  if (std::vector<float> depths = planes_in(answers_.depths, box); !depths.empty()) {
+    made.depths = Image(box.width, box.height, 1);
+    cv::Mat(depths)
+        .reshape(1, static_cast<int>(box.height))
+        .convertTo(as_mat(made.depths), CV_8U, kFullDepth);
+  }
   const std::int64_t cell = models::kUnetCell * shrink_;
   const Box known = cells_under(known_, cell), own = cells_under(box, cell);
   if (block > 0) {
@@ -68,15 +75,16 @@ MappedTile MappedRegion::tile(const Box& box, std::int64_t block, bool with_feat
   return made;
 }
 
-std::vector<float> MappedRegion::probabilities_in(const Box& box) const {
+std::vector<float> MappedRegion::planes_in(const std::vector<float>& answers,
+                                           const Box& box) const {
   const Box known = cells_under(known_, shrink_);
   const Box around = common_part(widened(cells_under(box, shrink_), 1), known);
   const auto size = static_cast<std::size_t>(known.width * known.height);
   const auto pixels = static_cast<std::size_t>(box.width * box.height);
-  std::vector<float> planes(answers_.probabilities.size() / size * pixels);
+  std::vector<float> planes(answers.size() / size * pixels);
   for (std::size_t c = 0; c * pixels < planes.size(); ++c) {
     const cv::Mat all(static_cast<int>(known.height), static_cast<int>(known.width), CV_32F,
-                      const_cast<float*>(&answers_.probabilities[c * size]));  // NOLINT: only read
+                      const_cast<float*>(&answers[c * size]));  // NOLINT: only read
     cv::Mat part = all(rectangle_within(around, known));
     if (shrink_ > 1) cv::resize(part.clone(), part, part.size() * static_cast<int>(shrink_));
     const cv::Mat to(static_cast<int>(box.height), static_cast<int>(box.width), CV_32F,

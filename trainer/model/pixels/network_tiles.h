@@ -38,7 +38,7 @@ class MappedRegion {
   MappedTile tile(const Box& box, std::int64_t block, bool with_features) const;
 
  private:
-  std::vector<float> probabilities_in(const Box& box) const;
+  std::vector<float> planes_in(const std::vector<float>& answers, const Box& box) const;
 
   const std::int64_t shrink_;
   const Box image_, known_;

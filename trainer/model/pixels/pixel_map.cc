@@ -51,14 +51,13 @@ void interleave_planes(std::span<const float> planes, const Box& box, std::int64
   }
 }
 
-// `region` is 0 or kUnlabelled.
+}  // namespace
+
 void unlabel_outside(const Image& region, Image& classes) {
   for (std::int64_t y = 0; y < classes.height(); ++y)
     std::transform(region.row(y), region.row(y) + region.width(), classes.row(y), classes.row(y),
                    std::bit_or());
 }
-
-}  // namespace
 
 void require_views(const PixelClassifier& classifier, int views) {
   if (views == 1 || (classifier.network && (views == 2 || views == 8))) return;
@@ -94,6 +93,8 @@ PixelMapping::PixelMapping(PixelClassifier& classifier, const DecodedSource& pix
   for (const BoxToMap& tile : tiles)
     squares[{tile.box.y / edge, tile.box.x / edge}].push_back(tile);
   for (auto& [place, own] : squares) parts_.push_back(std::move(own));
+  if (task_of(classifier.card.target).has_depths)
+    map_.depths = LabelImage::filled(image_.width, image_.height, 0);
   if (wanted.probabilities)
     map_.probabilities.resize(static_cast<std::size_t>(image_.width * image_.height) *
                               classifier.card.classes.size());
@@ -129,13 +130,14 @@ ComputedPart PixelMapping::compute(std::size_t part, Parcel* parcel) const {
 void PixelMapping::take(std::size_t part, const ComputedPart& result) {
   const auto probabilities = result.get<float>("probabilities");
   std::span<const float> planes = probabilities;
-  for (const auto& [box, labels] : tiles_of_result(result)) {
+  for (const auto& [box, labels, depths] : tiles_of_result(result)) {
     Image classes = labels.part(box_within(box, box));
     if (scope_.region != nullptr) unlabel_outside(scope_.region->part(box), classes);
     const Box place = cells_under(box, LabelImage::kTile);
-    map_.labels.set(static_cast<std::size_t>(place.y) * map_.labels.tiles_per_row() +
-                        static_cast<std::size_t>(place.x),
-                    classes);
+    const std::size_t tile = static_cast<std::size_t>(place.y) * map_.labels.tiles_per_row() +
+                             static_cast<std::size_t>(place.x);
+    map_.labels.set(tile, classes);
+    if (map_.depths) map_.depths->set(tile, depths.value().part(box_within(box, box)));
     taken_pixels_ += area_of_box(box);
     if (!wanted_.probabilities) continue;
     const std::size_t count =

@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "libfrag/image/label_image.h"
+#include "libfrag/image/objects/object_map.h"
 #include "trainer/model/parts/image_parts.h"
 #include "trainer/model/pixels/box_maps.h"
 #include "trainer/model/pixels/pixel_classifier.h"
@@ -20,10 +20,15 @@ struct PixelMap {
   std::vector<std::uint64_t> pixels;         // per class
   std::vector<double> mean_probabilities{};  // per class
   std::optional<double> unfamiliar{};        // above 1, the image is unlike the training images
-                                             // Only if they are wanted.
-  std::vector<float> probabilities{};        // [pixels row by row, classes]
+  std::optional<LabelImage> depths{};        // from a network of objects
+  std::optional<ObjectMap> objects{};        // once they are separated
+  // Only if they are wanted.
+  std::vector<float> probabilities{};  // [pixels row by row, classes]
   std::vector<float> mean_features{};
 };
+
+// `region` is 0 or kUnlabelled.
+void unlabel_outside(const Image& region, Image& classes);
 
 // Errc::usage unless the classifier can give the mean of that many views.
 void require_views(const PixelClassifier& classifier, int views);

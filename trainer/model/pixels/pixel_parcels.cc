@@ -8,6 +8,7 @@
 
 #include "libfrag/base/fields.h"
 #include "libfrag/base/text.h"
+#include "libfrag/image/objects/watershed.h"
 
 namespace frag::trainer {
 namespace {
@@ -56,10 +57,14 @@ PixelsWanted wanted_in(const Json& order) {
 
 void add_tile(ComputedPart& result, const Box& box, const MappedTile& tile,
               const std::vector<double>& sums) {
-  LabelImage classes(box.width, box.height);
-  classes.set(0, tile.classes);
-  const std::string runs = classes.bytes();
+  const auto runs_of = [&box](const Image& numbers) {
+    LabelImage labels(box.width, box.height);
+    labels.set(0, numbers);
+    return labels.bytes();
+  };
+  const std::string runs = runs_of(tile.classes);
   result.blobs["runs"] += runs;
+  if (!tile.depths.empty()) result.blobs["depths"] += runs_of(tile.depths);
   result.append<std::int64_t>("tiles", {box.x, box.y, box.width, box.height, std::ssize(runs)});
   result.append("sums", sums);
   result.append("features", tile.feature_sums);
@@ -78,6 +83,8 @@ std::vector<TileOfResult> tiles_of_result(const ComputedPart& result) {
   const auto numbers = result.get<std::int64_t>("tiles");
   require_of_map(numbers.size() % kNumbersOfTile == 0 && result.blobs.contains("runs"), "tiles");
   std::string_view runs = result.blobs.at("runs");
+  const bool has_depths = result.blobs.contains("depths");
+  std::string_view depths = has_depths ? result.blobs.at("depths") : std::string_view();
   std::vector<TileOfResult> tiles;
   for (std::size_t i = 0; i < numbers.size(); i += kNumbersOfTile) {
     const Box box{numbers[i], numbers[i + 1], numbers[i + 2], numbers[i + 3]};
@@ -87,6 +94,7 @@ std::vector<TileOfResult> tiles_of_result(const ComputedPart& result) {
                    "tiles");
     tiles.push_back({box, LabelImage::from_bytes(runs.substr(0, bytes), box.width, box.height)});
     runs.remove_prefix(bytes);
+    if (has_depths) tiles.back().depths = LabelImage::take_from(depths, box.width, box.height);
   }
   return tiles;
 }
@@ -135,14 +143,16 @@ Parcel parcel_of_boxes(const PixelClassifier& classifier, MapInput input,
   const std::int64_t of_block =
       std::min(kMostRowsOfBlock, 1 + std::ssize(classifier.card.classes)) *
       static_cast<std::int64_t>((kBeforeFeatures + 2 * classifier.features()) * sizeof(float));
+  const std::int64_t of_depth = task_of(classifier.card.target).has_depths ? 4 : 0;  // a run each
   Parcel parcel{
       {{"image", json_of_box(input.image)}, {"known", json_of_box(input.known)}, {"views", views}},
       std::move(input.pixels)};
   for (const auto& [box, block] : boxes) {
     parcel.order["tiles"].push_back({{"box", json_of_box(box)}, {"block", block}});
     const std::int64_t blocks = block > 0 ? (box.width / block + 1) * (box.height / block + 1) : 0;
-    parcel.result_bytes += static_cast<std::uint64_t>(
-        kBytesOfTile + box.width * box.height / shrink_of(classifier) + blocks * of_block);
+    parcel.result_bytes +=
+        static_cast<std::uint64_t>(kBytesOfTile + box.width * box.height / shrink_of(classifier) +
+                                   blocks * of_block + box.width * box.height * of_depth);
   }
   return parcel;
 }
@@ -180,7 +190,8 @@ void PixelParcels::require_whole(const Json& order, const ComputedPart& answer) 
           std::ssize(sums) == std::ssize(tiles) * classes,
       "tiles");
   auto own = sums.begin();
-  for (const auto& [box, labels] : tiles) {
+  for (const auto& [box, labels, depths] : tiles) {
+    require_of_map(depths.has_value() == task_of(classifier_.card.target).has_depths, "depths");
     const PerLabel<std::uint64_t> areas = labels.areas();
     require_of_map(std::reduce(areas.begin() + classes, areas.end()) == 0, "classes");
     require_of_map(
@@ -208,7 +219,7 @@ std::string PixelParcels::fault_of(const Json& order, const Image& pixels,
     return static_cast<std::int64_t>(std::exchange(choice, choice / end) % end);
   };
   const std::vector<TileOfResult> tiles = tiles_of_result(answer);
-  const auto& [box, labels] = *std::next(tiles.begin(), pick(std::ssize(tiles)));
+  const auto& [box, labels, depths] = *std::next(tiles.begin(), pick(std::ssize(tiles)));
   const Box point{box.x + pick(box.width), box.y + pick(box.height), 1, 1};
   const MappedSample own =
       map_sample(classifier_, input_of(order, pixels),
@@ -216,17 +227,20 @@ std::string PixelParcels::fault_of(const Json& order, const Image& pixels,
                  wanted_in(order), kMarginOfNetwork);
   const std::string right = own.classes.packed(),
                     said = labels.part(box_within(own.box, box)).packed();
+  const std::string depth = depths ? depths->part(box_within(own.box, box)).packed() : "",
+                    right_depth = depths ? own.depths.packed() : "";
   double wrong = 0;
   for (std::size_t i = 0; i < said.size(); ++i) {
     const auto probability = [&](char one) {
       return own.probabilities[static_cast<std::uint8_t>(one) * said.size() + i];
     };
-    if (probability(right[i]) - probability(said[i]) > close)
+    if (probability(right[i]) - probability(said[i]) > close ||
+        (depths && std::abs(depth[i] - right_depth[i]) > close * kFullDepth))
       wrong += 1 / static_cast<double>(said.size());
   }
   if (wrong <= most_wrong) return {};
   return "in a square that its owner has mapped again, " + format_fixed(100 * wrong, 0) +
-         " % of the pixels clearly have another class";
+         " % of the pixels clearly have another class" + (depths ? " or depth" : "");
 }
 
 }  // namespace frag::trainer

@@ -3,6 +3,7 @@
 // Orders and answers for tiles of a map, as docs/reference/calls.md describes them.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -20,6 +21,7 @@ void add_tile(ComputedPart& result, const Box& box, const MappedTile& tile,
 struct TileOfResult {
   Box box;
   LabelImage classes;
+  std::optional<LabelImage> depths{};
 };
 // Both throw Errc::bad_input if the result is malformed.
 std::vector<TileOfResult> tiles_of_result(const ComputedPart& result);

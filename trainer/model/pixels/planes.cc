@@ -15,16 +15,6 @@ Box extent_of(const DecodedSource& pixels) {
   return {0, 0, pixels.by_region->width(), pixels.by_region->height()};
 }
 
-Box widened(const Box& box, std::int64_t margin) {
-  return {box.x - margin, box.y - margin, box.width + 2 * margin, box.height + 2 * margin};
-}
-
-Box common_part(const Box& one, const Box& other) {
-  const std::int64_t x = std::max(one.x, other.x), y = std::max(one.y, other.y);
-  return {x, y, std::min(one.x + one.width, other.x + other.width) - x,
-          std::min(one.y + one.height, other.y + other.height) - y};
-}
-
 Box cells_under(const Box& box, std::int64_t step) {
   const std::int64_t x = box.x / step, y = box.y / step;
   return {x, y, (box.x + box.width - 1) / step + 1 - x, (box.y + box.height - 1) / step + 1 - y};
@@ -32,12 +22,6 @@ Box cells_under(const Box& box, std::int64_t step) {
 
 Box pixels_of_cells(const Box& cells, std::int64_t step) {
   return {cells.x * step, cells.y * step, cells.width * step, cells.height * step};
-}
-
-Box box_around(const Box& one, const Box& other) {
-  const std::int64_t x = std::min(one.x, other.x), y = std::min(one.y, other.y);
-  return {x, y, std::max(one.x + one.width, other.x + other.width) - x,
-          std::max(one.y + one.height, other.y + other.height) - y};
 }
 
 PixelWindow::PixelWindow(const DecodedSource& all)

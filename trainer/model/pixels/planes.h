@@ -43,12 +43,6 @@ Box extent_of(const DecodedSource& pixels);
 inline double area_of_box(const Box& box) {
   return static_cast<double>(box.width * box.height);
 }
-// With `margin` more pixels on each side.
-Box widened(const Box& box, std::int64_t margin);
-// What both have; they overlap.
-Box common_part(const Box& one, const Box& other);
-// The smallest that has both.
-Box box_around(const Box& one, const Box& other);
 // The cells of `step` pixels that `box` touches, and the pixels of such cells.
 Box cells_under(const Box& box, std::int64_t step);
 Box pixels_of_cells(const Box& cells, std::int64_t step);

@@ -196,23 +196,30 @@ Term softmax_of_planes(const Term& x) {
 }
 
 // As pixels/network_tiles.cc.
-Term map_by_network(const Network& network, const Planes& image, std::int64_t tile) {
+std::vector<Term> map_by_network(const Network& network, const Planes& image, std::int64_t tile) {
   const ModelCard& card = network.card();
   Steps& steps = image.levels.steps();
   Planes seen = in_samples_of(card, image);
   if (card.shrink > 1)
     seen = seen.with(
         (seen.levels.then("avg_pool2d", {Integers{card.shrink, card.shrink}}) + 0.5).then("floor"));
-  const Term probabilities = softmax_of_planes(
-      steps.logits(network.layers(), normalised_for(card, seen), tile / card.shrink));
-  if (card.shrink == 1) return probabilities;
-  return probabilities.then("upsample_bilinear2d", {Integers{tile, tile}, false});
+  const Term logits =
+      steps.logits(network.layers(), normalised_for(card, seen), tile / card.shrink);
+  const std::int64_t classes = std::ssize(card.classes);
+  std::vector<Term> maps = task_of(card.target).has_depths
+                               ? std::vector{softmax_of_planes(logits.part(1, 0, classes)),
+                                             logits.part(1, classes, 1).then("sigmoid")}
+                               : std::vector{softmax_of_planes(logits)};
+  for (Term& map : maps) {
+    if (card.shrink > 1) map = map.then("upsample_bilinear2d", {Integers{tile, tile}, false});
+  }
+  return maps;
 }
 
 }  // namespace
 
-Term classify_pixels(const PixelClassifier& classifier, const PortableInput& input,
-                     const Term& raw) {
+std::vector<Term> classify_pixels(const PixelClassifier& classifier, const PortableInput& input,
+                                  const Term& raw) {
   const ModelCard& card = classifier.card;
   const Planes image = in_channels_of(card, as_source(raw, input, card.recipe.value(), card));
   if (classifier.network) return map_by_network(*classifier.network, image, input.tile);
@@ -225,9 +232,9 @@ Term classify_pixels(const PixelClassifier& classifier, const PortableInput& inp
     x = applied_to_maps(layer, &layer == classifier.head.layers.data() ? x : x.then("relu"));
   x = softmax_of_planes(x);
   const double sigma = classifier.smoothing;
-  if (sigma == 0) return x;
-  return both_ways(
-      x, blurring(raw.steps(), input.tile, sigma, smoothing_radius(sigma), Mirroring::inner));
+  if (sigma == 0) return {x};
+  return {both_ways(
+      x, blurring(raw.steps(), input.tile, sigma, smoothing_radius(sigma), Mirroring::inner))};
 }
 
 }  // namespace frag::trainer::portable

@@ -6,6 +6,7 @@
 
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
+#include "libfrag/image/objects/watershed.h"
 #include "trainer/data/views.h"
 #include "trainer/model/export/onnx/layers.h"
 #include "trainer/model/export/program_script.h"
@@ -25,7 +26,11 @@ using portable::input_for;
 using portable::Term;
 using Answering = std::function<std::vector<Term>(const Term& raw)>;
 
-constexpr std::array kOutputNames{"probabilities", "unfamiliar", "check"};
+const char* name_of_output(const ModelCard& card, std::size_t number) {
+  constexpr std::array kOutputNames{"probabilities", "unfamiliar", "check"};
+  return task_of(card.target).has_depths && number > 0 ? "depth" : kOutputNames.at(number);
+}
+
 // Rounding a level the other way moves a probability by about 0.001.
 constexpr double kLargestDifference = 0.005, kLargestDifferenceOfScore = 0.02;
 // Twice the widest blur. Tiles less both margins remain multiples of the coarsest octave.
@@ -63,14 +68,14 @@ PortableArray array_of(std::string name, const at::Tensor& tensor) {
 }
 
 // `expected` has the first outputs. A distance counts relative to its size.
-double require_agreement(const std::vector<at::Tensor>& found,
+double require_agreement(const ModelCard& card, const std::vector<at::Tensor>& found,
                          const std::vector<at::Tensor>& expected) {
   std::vector<double> differences;
   for (std::size_t i = 0; i < expected.size(); ++i) {
     differences.push_back(
         found.at(i).sub(expected[i]).abs().div(expected[i].clamp_min(1)).max().item<double>());
     if (differences[i] <= (i == 0 ? kLargestDifference : kLargestDifferenceOfScore)) continue;
-    throw Error(Errc::internal, std::string("the graph's output ") + kOutputNames.at(i) +
+    throw Error(Errc::internal, std::string("the graph's output ") + name_of_output(card, i) +
                                     " differs from the model's by " +
                                     format_fixed(differences[i], 3) +
                                     ", so nothing was written; please report this");
@@ -89,12 +94,13 @@ struct GraphSource {
 std::vector<std::pair<std::string, std::string>> metadata_of(const Portable& made,
                                                              const ModelCard& card) {
   const PortableInput& input = made.input;
-  const Json all{{"classes", card.classes},
-                 {"bits", input.bits},
-                 {"pixel_size", input.pixel_size > 0 ? Json(input.pixel_size) : Json()},
-                 {"largest_edge", input.tile > 0 ? input.tile : kLongestEdge},
-                 {"margin", input.margin},
-                 {"usage", join(made.duties, " ") + " " + join(made.usage, " ")}};
+  Json all{{"classes", card.classes},
+           {"bits", input.bits},
+           {"pixel_size", input.pixel_size > 0 ? Json(input.pixel_size) : Json()},
+           {"largest_edge", input.tile > 0 ? input.tile : kLongestEdge},
+           {"margin", input.margin},
+           {"usage", join(made.duties, " ") + " " + join(made.usage, " ")}};
+  if (task_of(card.target).has_depths) all["objects"] = to_json(card)["objects"];
   std::vector<std::pair<std::string, std::string>> texts;
   for (const auto& [key, value] : all.items()) texts.emplace_back(key, json_text(value));
   return texts;
@@ -132,15 +138,15 @@ Portable write_graph(const GraphSource& source, const PortableRequest& request) 
   for (const auto& [value, example] : onnx::convert_program(
            program, {graph.shaped_input(made.sample.name, sizes), sample}, graph)) {
     const PortableArray& answer =
-        made.answers.emplace_back(array_of(kOutputNames.at(found.size()), example));
+        made.answers.emplace_back(array_of(name_of_output(source.card, found.size()), example));
     graph.shaped_output(answer.name, value, {answer.sizes.begin(), answer.sizes.end()});
     found.push_back(example);
   }
-  made.difference = require_agreement(found, expected);
+  made.difference = require_agreement(source.card, found, expected);
   made.opset = graph.opset();
   made.onnx = graph.file(metadata_of(made, source.card));
   if (auto script = request.with_torchscript ? script_of_program(program, sample) : std::nullopt) {
-    require_agreement(script->answers, expected);
+    require_agreement(source.card, script->answers, expected);
     made.torchscript = std::move(script->file);
   }
   return made;
@@ -241,17 +247,30 @@ Portable make_portable(Classifier classifier, const PortableRequest& request) {
 
 Portable make_portable(PixelClassifier classifier, const PortableRequest& request) {
   classifier.pack(Precision::full);
-  const Recipe& recipe = classifier.card.recipe.value();
+  Recipe& recipe = classifier.card.recipe.value();
+  const bool is_stretched =
+      task_of(classifier.card.target).has_depths && recipe.contrast == Contrast::stretch;
+  if (is_stretched) {
+    recipe.contrast = Contrast::none;
+    classifier.card.files.bits = classifier.card.bits;
+  }
   PortableInput input = input_for(classifier.card, recipe, request, tile_for_pixels(classifier));
+  input.is_stretched = is_stretched;
   input.margin = classifier.network ? kMarginOfNetwork * classifier.card.shrink : kMarginOfPixels;
   input.asks_for_margin = classifier.network.has_value();
   const auto expect = [&](const Picture& picture) {
     const PixelMap map = map_pixels(classifier, *picture.pixels, {.probabilities = true});
-    return std::vector{
+    std::vector all{
         at::tensor(map.probabilities).view({1, input.tile, input.tile, -1}).permute({0, 3, 1, 2})};
+    if (!map.depths) return all;
+    std::string depths = map.depths->part({0, 0, input.tile, input.tile}).packed();
+    all.push_back(at::from_blob(depths.data(), {1, 1, input.tile, input.tile}, at::kByte)
+                      .to(at::kFloat)
+                      .div(kFullDepth));
+    return all;
   };
   const auto answer = [&](const Term& raw) {
-    return std::vector{portable::classify_pixels(classifier, input, raw)};
+    return portable::classify_pixels(classifier, input, raw);
   };
   return write_graph({classifier.card, recipe, input, answer, expect}, request);
 }

@@ -22,8 +22,9 @@ std::int64_t edge_of_mapped_tiles(const ModelCard& card);
 Term classify_tiles(const Classifier& classifier, const Recipe& recipe, const PortableInput& input,
                     const Term& raw);
 
-// The same with the probabilities of map_pixels(). The tile is a multiple of 16.
-Term classify_pixels(const PixelClassifier& classifier, const PortableInput& input,
-                     const Term& raw);
+// The same with the probabilities of map_pixels(). The tile is a multiple of 16. A network of
+// objects then gives its depths, [1, 1, tile, tile].
+std::vector<Term> classify_pixels(const PixelClassifier& classifier, const PortableInput& input,
+                                  const Term& raw);
 
 }  // namespace frag::trainer::portable

@@ -32,6 +32,7 @@ struct PortableInput {
   // lacks context. Both are 0 for a graph that classifies an image.
   std::int64_t tile = 0, margin = 0;
   bool asks_for_margin = false;  // hosts are told to drop it
+  bool is_stretched = false;     // by the user, since that depends on the whole image
   Crop crop{};                   // the margins that the graph cuts off
   PixelSize least{1, 1};         // of an image, so that the crop leaves a pixel
 };

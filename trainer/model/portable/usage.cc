@@ -26,6 +26,12 @@ std::string channels_of_input(const PortableInput& input, const ModelCard& card,
 
 std::string duty_of_levels(const PortableInput& input, const ModelCard& card,
                            const Recipe& recipe) {
+  if (input.is_stretched) {
+    return "Stretch each whole image first, so that its 0.5th percentile becomes 0 and its "
+           "99.5th " +
+           std::to_string((1 << input.bits) - 1) + ", and clip the rest" +
+           (recipe.picked.size() > 1 ? "; do so for each channel. " : ". ") + "Then 0 is black.";
+  }
   const std::string give = "Give the model an image with raw " + std::to_string(input.bits) +
                            "-bit levels (0 to " + std::to_string((1 << input.bits) - 1) +
                            "), in which 0 is black. ";
@@ -124,6 +130,17 @@ std::vector<std::string> usage_of(const PortableInput& input, const ModelCard& c
       "It is NaN for a tile whose levels are fractions from 0 to 1, or exceed " +
           text(static_cast<std::int64_t>(kOvershoot * ((1 << input.bits) - 1))) +
           ". A host may show such a tile as empty, or as wholly of one class."};
+  if (task_of(card.target).has_depths) {
+    const ObjectThresholds& own = card.objects;
+    lines.push_back(
+        "The output \"depth\" is [1, 1" + square +
+        ", from 0 at the edge of an object to 1 at its centre. For the objects, take its maxima "
+        "that reach " +
+        format_fixed(own.least_depth, 2) + " and stand " + format_fixed(own.prominence, 2) +
+        " above their surroundings, fill the pixels that are not background by a watershed from "
+        "these, and drop objects below " +
+        format_fixed(own.least_area, 0) + " px. The manual's page on objects has that in Python.");
+  }
   if (const std::string caveat = caveat_of(input, card); !caveat.empty())
     lines.insert(lines.begin(), caveat);
   return lines;

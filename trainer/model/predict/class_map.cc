@@ -16,6 +16,7 @@
 #include "libfrag/image/resize.h"
 #include "libfrag/report/on_screen.h"
 #include "trainer/evaluation/metrics/probabilities.h"
+#include "trainer/model/objects/separation.h"
 
 namespace frag::trainer {
 namespace {
@@ -180,7 +181,8 @@ class OverlayPainter {
   std::int64_t width_ = 0, height_ = 0;
 };
 
-Overlay tint_of_classes(const Image& numbers, const std::vector<Colour>& palette) {
+Overlay tint_of_classes(const Image& numbers, const std::vector<Colour>& palette,
+                        bool is_opaque = false) {
   constexpr double kTint = 0.75;
   Overlay overlay{
       Image(numbers.width(), numbers.height(), 3), Image(numbers.width(), numbers.height(), 1), {}};
@@ -191,7 +193,7 @@ Overlay tint_of_classes(const Image& numbers, const std::vector<Colour>& palette
       const Colour colour = palette[number];
       std::ranges::copy(std::array{colour.red, colour.green, colour.blue},
                         overlay.colours.row(y) + 3 * x);
-      overlay.opacity.row(y)[x] = opacity_of(kTint);
+      overlay.opacity.row(y)[x] = is_opaque ? UINT8_MAX : opacity_of(kTint);
     }
   }
   return overlay;
@@ -242,11 +244,19 @@ Overlay overlay_of_pixels(const PixelMap& map, const ModelCard& card, bool is_fi
   const std::int64_t longer = std::max(width, height);
   const std::int64_t edge =
       is_fine ? std::min(longer, 2 * kMapEdge) : std::clamp(longer, kLeastEdge, kMapEdge);
-  Overlay overlay =
-      tint_of_classes(map.labels.resized(std::max<std::int64_t>(1, width * edge / longer),
-                                         std::max<std::int64_t>(1, height * edge / longer)),
-                      class_colours(card));
+  const std::int64_t across = std::max<std::int64_t>(1, width * edge / longer),
+                     down = std::max<std::int64_t>(1, height * edge / longer);
   const std::vector<Colour> palette = class_colours(card);
+  if (map.objects) {
+    Overlay overlay = tint_of_classes(outlines_of(*map.objects, across, down), palette, true);
+    const std::vector<std::uint64_t> counts = counts_of(*map.objects, palette.size());
+    for (std::size_t c = 0; c < palette.size(); ++c) {
+      if (counts[c] > 0)
+        overlay.legend.push_back({palette[c], card.classes[c] + "  " + format_count(counts[c])});
+    }
+    return overlay;
+  }
+  Overlay overlay = tint_of_classes(map.labels.resized(across, down), palette);
   const std::vector<double> shares = counted.shares_of({map.pixels.begin(), map.pixels.end()});
   for (std::size_t c = 0; c < palette.size(); ++c) {
     if (map.pixels[c] > 0)
@@ -261,6 +271,18 @@ std::string share_text(double share) {
 
 Image with_classes(const Image& image, const Image& numbers, const std::vector<Colour>& colours) {
   return laid_over(to_rgb(image), 0, 0, image.width(), tint_of_classes(numbers, colours));
+}
+
+Image with_outlines(const Image& image, const Image& codes, const std::vector<Colour>& colours) {
+  return laid_over(to_rgb(image), 0, 0, image.width(), tint_of_classes(codes, colours, true));
+}
+
+Image outlines_of(const ObjectMap& objects, std::int64_t width, std::int64_t height,
+                  int thickness) {
+  const ObjectMap shown = objects.resized(width, height);
+  return shown.outlines_in(
+      {0, 0, width, height}, [&](std::size_t i) { return shown.objects()[i].class_number; },
+      thickness);
 }
 
 Overlay overlay_of_evidence(const Picture& picture, const PicturePrediction& prediction,

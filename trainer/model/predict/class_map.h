@@ -41,8 +41,8 @@ Overlay overlay_of_classes(const Picture& picture, const PicturePrediction& pred
 std::vector<double> area_shares(const Picture& picture, const PicturePrediction& prediction,
                                 std::size_t classes);
 
-// Each pixel in the colour of its class. It has the size of a map, or with `is_fine` that of the
-// image, up to 4,096 pixels per edge.
+// Each pixel in the colour of its class, or else the outline of each object. It has the size of a
+// map, or with `is_fine` that of the image, up to 4,096 pixels per edge.
 Overlay overlay_of_pixels(const PixelMap& map, const ModelCard& card, bool is_fine,
                           const CountedClasses& counted = {});
 
@@ -51,6 +51,11 @@ std::string share_text(double share);
 
 // `image` as RGB, with each pixel tinted by its class. A number beyond the classes stays clear.
 Image with_classes(const Image& image, const Image& numbers, const std::vector<Colour>& colours);
+// The same for ObjectMap::outlines_in(), which are opaque.
+Image with_outlines(const Image& image, const Image& codes, const std::vector<Colour>& colours);
+// Those of all objects in an image of that size, with their classes.
+Image outlines_of(const ObjectMap& objects, std::int64_t width, std::int64_t height,
+                  int thickness = 1);
 
 // For an image that is `width` pixels and that many micrometres wide. It is 1, 2 or 5 times a power
 // of ten long, and at most a quarter of that.

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/model/predict/geojson.h"
 
+#include <cmath>
 #include <optional>
 
 #include "libfrag/base/error.h"
+#include "libfrag/base/file.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
 #include "libfrag/export/fragment_table.h"
@@ -35,19 +37,24 @@ Json ring_of(const Picture& picture, const TileAddress& tile) {
 }
 
 // For QuPath (https://qupath.readthedocs.io/en/stable/docs/advanced/exporting_annotations.html).
-std::string feature_of(const Picture& picture, const char* kind, Json polygon,
-                       const std::string& class_name, Colour colour, Json measurements) {
-  Json geometry{{"type", "Polygon"}, {"coordinates", std::move(polygon)}};
+Json feature_json(const Picture& picture, const char* kind, Json geometry,
+                  const std::string& class_name, Colour colour, Json measurements) {
   if (const StackSlice slice = picture.slice.value_or(StackSlice()); slice.z > 0 || slice.t > 0)
     geometry["plane"] = {{"c", -1}, {"z", slice.z}, {"t", slice.t}};
-  const Json feature{{"type", "Feature"},
-                     {"geometry", std::move(geometry)},
-                     {"properties",
-                      {{"objectType", kind},
-                       {"classification",
-                        {{"name", class_name}, {"color", {colour.red, colour.green, colour.blue}}}},
-                       {"measurements", std::move(measurements)}}}};
-  return feature.dump();
+  return {{"type", "Feature"},
+          {"geometry", std::move(geometry)},
+          {"properties",
+           {{"objectType", kind},
+            {"classification",
+             {{"name", class_name}, {"color", {colour.red, colour.green, colour.blue}}}},
+            {"measurements", std::move(measurements)}}}};
+}
+
+std::string feature_of(const Picture& picture, const char* kind, Json polygon,
+                       const std::string& class_name, Colour colour, Json measurements) {
+  return feature_json(picture, kind, {{"type", "Polygon"}, {"coordinates", std::move(polygon)}},
+                      class_name, colour, std::move(measurements))
+      .dump();
 }
 
 // Each tile of the first angle.
@@ -140,11 +147,53 @@ const Footprint& footprint_for_outlines(const Picture& picture) {
                                picture.name + "; for --geojson, give the image files");
 }
 
+constexpr const char *kStartOfCollection = "{\"type\": \"FeatureCollection\", \"features\": [\n",
+                     *kEndOfCollection = "\n]}\n";
+
 std::string feature_collection(const std::vector<std::string>& features) {
-  return "{\"type\": \"FeatureCollection\", \"features\": [\n" + join(features, ",\n") + "\n]}\n";
+  return kStartOfCollection + join(features, ",\n") + kEndOfCollection;
+}
+
+Json geometry_of(const ObjectMap& objects, const MapObject& one, const Footprint& footprint) {
+  std::vector<std::optional<std::uint32_t>> cells;
+  for (const std::uint32_t number : objects.numbers_in(one.box))
+    cells.push_back(number == one.number ? std::optional(0U) : std::nullopt);
+  Json polygons = Json::array();
+  for (const ClassRegion& piece : join_cells(cells, static_cast<std::size_t>(one.box.width))) {
+    polygons.push_back(polygon_of(piece, [&](const GridCorner& corner) {
+      return point_of(footprint, static_cast<double>(one.box.x + corner.column),
+                      static_cast<double>(one.box.y + corner.row));
+    }));
+  }
+  if (polygons.size() == 1) return {{"type", "Polygon"}, {"coordinates", std::move(polygons[0])}};
+  return {{"type", "MultiPolygon"}, {"coordinates", std::move(polygons)}};
 }
 
 }  // namespace
+
+void write_geojson(const std::filesystem::path& file, const Picture& picture,
+                   const ObjectMap& objects, const ObjectTable& table, const ModelCard& card) {
+  const Footprint& footprint = footprint_for_outlines(picture);
+  const ObjectColumns columns(footprint.micrometres_per_pixel > 0, table.channels);
+  const std::vector<Colour> palette = class_colours(card);
+  AtomicFile out(file);
+  out.write(kStartOfCollection);
+  for (std::size_t i = 0; i < objects.objects().size(); ++i) {
+    const MapObject& one = objects.objects()[i];
+    const std::vector<double> row = columns.row_of(table, i, footprint);
+    Json measurements = Json::object();
+    for (std::size_t c = 0; c < row.size(); ++c) {
+      if (!std::isnan(row[c])) measurements[columns.titles()[c]] = row[c];
+    }
+    Json feature = feature_json(picture, "detection", geometry_of(objects, one, footprint),
+                                card.classes[one.class_number], palette[one.class_number],
+                                std::move(measurements));
+    feature["properties"]["name"] = std::to_string(one.number);
+    out.write((i > 0 ? ",\n" : "") + json_text(feature));
+  }
+  out.write(kEndOfCollection);
+  out.commit();
+}
 
 std::string geojson_of(const Picture& picture, const LabelImage& labels, const ModelCard& card) {
   const Footprint& footprint = footprint_for_outlines(picture);

@@ -4,10 +4,11 @@
 // slide.
 #pragma once
 
+#include <filesystem>
 #include <string>
 #include <vector>
 
-#include "libfrag/image/label_image.h"
+#include "trainer/model/objects/object_table.h"
 #include "trainer/model/predict/prediction.h"
 
 namespace frag::trainer {
@@ -26,5 +27,9 @@ std::string geojson_of(const Picture& picture, const PicturePrediction& predicti
 // first.
 inline constexpr std::int64_t kMostOutlinedPixels = std::int64_t{1} << 23;
 std::string geojson_of(const Picture& picture, const LabelImage& labels, const ModelCard& card);
+
+// Each object as a detection, which is named by its number and has its row of the table.
+void write_geojson(const std::filesystem::path& file, const Picture& picture,
+                   const ObjectMap& objects, const ObjectTable& table, const ModelCard& card);
 
 }  // namespace frag::trainer

@@ -31,6 +31,7 @@
 #include "libfrag/labels/scan_notes.h"
 #include "trainer/model/predict/dataset_pictures.h"
 #include "trainer/model/predict/page_cutter.h"
+#include "trainer/model/predict/region.h"
 
 namespace frag::trainer {
 namespace {
@@ -58,8 +59,10 @@ PictureRules rules_for_files(PictureRules rules) {
 
 Picture picture_of_page(const ImageFile& file, const LabelledFile& entry, std::uint32_t page,
                         const PictureRules& rules) {
-  Picture picture = cut_page(file, entry, page, rules.recipe, rules);
   const PageInfo info = file.info(page, {0});
+  Recipe recipe = rules.recipe;
+  if (!rules.masks.empty() && recipe.picked.empty() && !info.names.empty()) recipe.picked = {0};
+  Picture picture = cut_page(file, entry, page, std::move(recipe), rules);
   picture.page_width = info.width;
   picture.page_height = info.height;
   return picture;
@@ -200,7 +203,8 @@ class FilePictures : public PictureSource {
 // An earlier prediction may have left them among the images.
 bool is_map(const std::string& name) {
   constexpr std::array kEndings{".map.png",          ".evidence.png", ".map.ome.tif",
-                                ".evidence.ome.tif", ".labels.png",   ".labels.ome.tif"};
+                                ".evidence.ome.tif", ".labels.png",   ".labels.ome.tif",
+                                ".objects.tif"};
   return std::ranges::any_of(kEndings, [&](const char* ending) { return name.ends_with(ending); });
 }
 
@@ -300,8 +304,14 @@ std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const Picture
     if (kind.is == FileKind::image) images.push_back(name);
     if (kind.is == FileKind::other) ignored.emplace_back(printable(shown(name)), kind.reason);
   }
-  // One file per dye may be as flat as a mask.
-  if (rules.recipe.channel_files.empty()) {
+  if (!rules.masks.empty()) {
+    std::set<fs::path> masks;
+    for (const std::string& name : images)
+      masks.insert(fs::weakly_canonical(sidecar_of(rules.masks, shown(name), folder / name)));
+    std::erase_if(images, [&](const std::string& name) {
+      return masks.contains(fs::weakly_canonical(folder / name));
+    });
+  } else if (rules.recipe.channel_files.empty()) {  // one file per dye may be as flat as a mask
     std::vector<LabelSource> sources = find_masks(folder, images);
     std::vector<std::string> doubtful = masks_among(images, sources);
     std::erase_if(sources, [&](const LabelSource& one) { return !are_clearly_masks(folder, one); });

@@ -3,7 +3,9 @@
 
 #include <cmath>
 #include <memory>
+#include <numeric>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,6 +23,40 @@ namespace {
 
 // Beyond it, the stated pixel size is probably wrong, and the image would fill the memory.
 constexpr double kMostEnlargement = 8;
+
+// As --channels counts them, unless each has a name of its own.
+std::vector<std::string> names_of_channels(const ImageFile& file, std::uint32_t page) {
+  std::vector<std::string> names = file.info(page, {0}).names;
+  if (names.empty() && file.info(page).channels == 3) return {"red", "green", "blue"};
+  names.resize(std::max<std::size_t>(1, names.size()));
+  const std::set distinct(names.begin(), names.end());
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    if (distinct.size() < names.size() || distinct.contains(""))
+      names[i] = "ch" + std::to_string(i);
+  }
+  return names;
+}
+
+RawChannels raw_channels(const ImageFile& file, Source row, const Recipe& of_model,
+                         std::int64_t whole_bytes) {
+  if (const char* kind = file.unbounded(row.page))
+    return {.remark = std::string("its levels are not measured, because they are ") + kind +
+                      "; save it with 8 or 16 bits"};
+  RawChannels raw{names_of_channels(file, row.page)};
+  if (std::ssize(raw.names) > kMostChannels) {
+    raw.remark = "only the first 16 of its channels are measured";
+    raw.names.resize(kMostChannels);
+  }
+  row.picked.resize(raw.names.size());
+  std::iota(row.picked.begin(), row.picked.end(), 0);
+  row.channels = channels_of_picked(row.picked);
+  row.bits = file.info(row.page, row.picked).bits;
+  row.stretch.clear();
+  Recipe plain;
+  plain.resize = of_model.resize;
+  raw.pixels.emplace(file, row, plain, whole_bytes);
+  return raw;
+}
 
 class PageCutter {
  public:
@@ -231,6 +267,8 @@ class PageCutter {
       picture.marks = marks_of(row);
     }
     picture.is_cropped = row.box.has_value();
+    picture.path = entry_.path;
+    picture.raw = [=, file = file_] { return raw_channels(file, row, recipe, whole_bytes); };
     auto decoded = std::make_shared<DecodedSource>();
     if (pixels.by_region()) {
       decoded->by_region = pixels;

@@ -28,6 +28,13 @@ struct PictureRemark {
   bool warns = false;
 };
 
+// All channels of a file as it stores them, on the pixels of its Picture.
+struct RawChannels {
+  std::vector<std::string> names{};
+  std::optional<SourcePixels> pixels{};  // absent without names
+  std::string remark{};                  // why some or all are missing
+};
+
 // An image and the fragments in it to classify.
 struct Picture {
   std::string name;
@@ -53,6 +60,8 @@ struct Picture {
   std::shared_ptr<const LabelImage> region{};    // 0 for the pixels that count; null: all
   std::size_t file = 0;                          // its number among all that a prediction reads
   std::string file_key{};                        // changes with the content of that file
+  std::filesystem::path path{};                  // of that file; empty if it has none
+  std::function<RawChannels()> raw{};            // empty for a source of a dataset
 };
 
 // Of an image that is read by region, with at most that many pixels per edge.
@@ -83,6 +92,8 @@ struct PictureRules {
   std::int64_t whole_bytes = SourcePixels::kWholeBytes;
   double default_pixel_size = 0;     // of the images that state none
   std::filesystem::path table = {};  // of images, for a folder; empty: all its images count
+  // The pattern of given masks. These are no images, and files may have any channels.
+  std::string masks = {};
 };
 
 // What is known of a file or source before it is read.

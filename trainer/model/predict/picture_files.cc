@@ -61,14 +61,16 @@ PictureFiles::Written PictureFiles::write(const Picture& picture,
 
 PictureFiles::Written PictureFiles::write(const Picture& picture, const PixelMap& map,
                                           const PixelClassifier& classifier,
-                                          const CountedClasses& counted) {
+                                          const CountedClasses& counted, const ObjectTable& table) {
   constexpr std::int64_t kMostPngPixels = std::int64_t{1} << 26;
   constexpr Colour kOutside{127, 126, 125};  // unlikely in a mask
   const std::string stem = next_stem(picture.name);
   Written written{stem};
   if (!wanted_.outlines.empty()) {
     written.outlines = written.all.emplace_back(make_way(outlines_, stem + ".geojson", picture));
-    write_file_atomic(written.outlines, geojson_of(picture, map.labels, classifier.card));
+    map.objects
+        ? write_geojson(written.outlines, picture, *map.objects, table, classifier.card)
+        : write_file_atomic(written.outlines, geojson_of(picture, map.labels, classifier.card));
   }
   if (wanted_.maps.empty()) return noted(std::move(written));
   std::vector<PaletteEntry> palette = classifier.palette();
@@ -82,6 +84,11 @@ PictureFiles::Written PictureFiles::write(const Picture& picture, const PixelMap
     write_label_png(written.labels, map.labels, palette);
   }
   written.all.push_back(written.labels);
+  if (map.objects) {
+    written.objects = written.all.emplace_back(make_way(maps_, stem + ".objects.tif", picture));
+    write_numbered_tiff(written.objects, *map.objects,
+                        picture.footprint.value_or(Footprint()).micrometres_per_pixel);
+  }
   written.all.push_back(write_overlaid(
       stem + ".map", picture, overlay_of_pixels(map, classifier.card, wanted_.ome_tiff, counted)));
   return noted(std::move(written));

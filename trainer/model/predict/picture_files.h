@@ -32,7 +32,7 @@ class PictureFiles {
 
   struct Written {
     std::string stem;
-    std::filesystem::path labels{}, outlines{};  // if there are any
+    std::filesystem::path labels{}, outlines{}, objects{};  // if there are any
     std::vector<std::filesystem::path> all{};
   };
 
@@ -40,9 +40,10 @@ class PictureFiles {
   Written write(const Picture& picture, const PicturePrediction& prediction, const ModelCard& card,
                 const std::function<ActivationMaps()>& evidence);
 
-  // The same for a map of pixels. Very large labels are an OME-TIFF in any case.
+  // The same for a map of pixels. Very large labels are an OME-TIFF in any case. `table` is
+  // that of its objects, if it has any.
   Written write(const Picture& picture, const PixelMap& map, const PixelClassifier& classifier,
-                const CountedClasses& counted);
+                const CountedClasses& counted, const ObjectTable& table);
 
   // For an image whose files an earlier run has written. False if another one has that stem by now.
   bool claim(const std::string& stem) { return taken_.insert(stem).second; }

@@ -41,6 +41,8 @@ Annotations outline_of_box(const Box& box) {
   return outline;
 }
 
+}  // namespace
+
 Placement placement_on_page(const Picture& picture, const Footprint& place) {
   const std::int64_t width = picture.tiling.width(), height = picture.tiling.height();
   const Box box{std::llround(place.x), std::llround(place.y),
@@ -50,7 +52,14 @@ Placement placement_on_page(const Picture& picture, const Footprint& place) {
           std::max(picture.page_height, box.y + box.height)};
 }
 
-}  // namespace
+std::filesystem::path sidecar_of(const std::string& pattern, const std::string& image,
+                                 const std::filesystem::path& file) {
+  const bool is_beside = pattern.starts_with("{dir}") && !file.empty();
+  const std::filesystem::path folder = is_beside ? file.parent_path() : "";
+  const std::string name = is_beside ? file.filename().string() : image;
+  const std::string found = existing_sidecar(folder, pattern, name);
+  return folder / (found.empty() ? sidecar_name(pattern, name) : found);
+}
 
 RegionRule::RegionRule(std::string text) : text_(std::move(text)) {
   if (text_.empty() || std::filesystem::is_regular_file(text_)) return;
@@ -65,16 +74,11 @@ RegionRule::RegionRule(std::string text) : text_(std::move(text)) {
   }
 }
 
-// At the start, {dir} is the folder in which the image lies. Elsewhere it is that in its name.
 std::filesystem::path RegionRule::file_for(const PictureOrigin& origin) const {
   if (text_.empty()) return origin.region;
   if (box_) return {};
   if (std::filesystem::is_regular_file(text_)) return text_;
-  const bool is_beside = text_.starts_with("{dir}") && !origin.files.empty();
-  const std::filesystem::path folder = is_beside ? origin.files.front().parent_path() : "";
-  const std::string name = is_beside ? origin.files.front().filename().string() : origin.name;
-  const std::string found = existing_sidecar(folder, text_, name);
-  return folder / (found.empty() ? sidecar_name(text_, name) : found);
+  return sidecar_of(text_, origin.name, origin.files.empty() ? "" : origin.files.front());
 }
 
 void RegionRule::apply(const PictureOrigin& origin, Picture& picture) const {

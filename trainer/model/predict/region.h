@@ -8,9 +8,16 @@
 #include <optional>
 #include <string>
 
+#include "libfrag/dataset/recipe/cell_grid.h"
 #include "trainer/model/predict/picture.h"
 
 namespace frag::trainer {
+
+// The file that a pattern names for an image. At its start, {dir} is the folder of the image's
+// `file`, if it has one. Elsewhere it is that in its name.
+std::filesystem::path sidecar_of(const std::string& pattern, const std::string& image,
+                                 const std::filesystem::path& file);
+Placement placement_on_page(const Picture& picture, const Footprint& place);
 
 class RegionRule {
  public:

@@ -44,26 +44,46 @@ bool fits_result(const MeasuredImage& image, const MeasuredResult& result) {
 }
 
 void list_files(ShownImages& listed, const MeasuredImage& image) {
-  for (const char* ending : {".mask", ".jpg"})
+  for (const char* ending : {".mask", ".jpg", ".table", ".objects"})
     listed.add(fs::path(kResultMaps) / (image.key + ending), {image.marks});
+}
+
+// What `parse` makes of the image's file with that ending.
+auto read_of_result(const fs::path& folder, const MeasuredImage& image, const char* ending,
+                    const auto& parse) try {
+  return parse(read_file(folder / kResultMaps / (image.key + ending)));
+} catch (const Error& error) {
+  throw Error(error.code(), folder.string() + ": the map of " + image.name + " is damaged (" +
+                                error.what() + "); measure these images again");
 }
 
 }  // namespace
 
 LabelImage MeasuredResult::map_of(const MeasuredImage& image) const {
-  try {
-    LabelImage map = LabelImage::from_bytes(read_file(folder / kResultMaps / (image.key + ".mask")),
-                                            image.width, image.height);
+  return read_of_result(folder, image, ".mask", [&](const std::string& bytes) {
+    LabelImage map = LabelImage::from_bytes(bytes, image.width, image.height);
     PerLabel<std::uint64_t> areas = map.areas();
     for (std::size_t c = 0; c < kUnlabelled; ++c) {
       if (static_cast<double>(areas[c]) != (c < image.pixels.size() ? image.pixels[c] : 0))
         throw Error(Errc::bad_input, "it has other areas than the record");
     }
     return map;
-  } catch (const Error& error) {
-    throw Error(error.code(), folder.string() + ": the map of " + image.name + " is damaged (" +
-                                  error.what() + "); measure these images again");
-  }
+  });
+}
+
+ObjectTable MeasuredResult::table_of(const MeasuredImage& image) const {
+  if (!has_tables) return {connected_regions(map_of(image), 1)};
+  return read_of_result(folder, image, ".table", [&](std::string bytes) {
+    return ObjectTable::from_bytes(std::move(bytes), classes.size());
+  });
+}
+
+ObjectMap MeasuredResult::objects_of(const MeasuredImage& image) const {
+  ObjectMap objects = read_of_result(folder, image, ".objects", [&](const std::string& bytes) {
+    return ObjectMap::from_bytes(bytes, image.width, image.height);
+  });
+  objects.classify(map_of(image));
+  return objects;
 }
 
 Image MeasuredResult::picture_of(const MeasuredImage& image) const {
@@ -143,7 +163,8 @@ void begin_result(const fs::path& folder, const std::vector<std::string>& places
 }
 
 std::vector<fs::path> write_result_map(ShownImages& listed, const Picture& picture,
-                                       const LabelImage& map) {
+                                       const LabelImage& map, const ObjectTable& table,
+                                       const std::optional<ObjectMap>& objects) {
   constexpr std::int64_t kLargestKeptEdge = 6000;
   const fs::path& folder = listed.folder();
   const std::int64_t edge = std::max({map.width(), map.height(), kLargestKeptEdge});
@@ -160,9 +181,15 @@ std::vector<fs::path> write_result_map(ShownImages& listed, const Picture& pictu
   const MeasuredImage image = measured_image_of(picture);
   list_files(listed, image);
   const std::string stem = folder / kResultMaps / image.key;
-  write_file_atomic(stem + ".mask", map.bytes());
-  write_file_atomic(stem + ".jpg", encode_jpeg(on_screen(seen)));
-  return {stem + ".mask", stem + ".jpg"};
+  std::vector<fs::path> files;
+  const auto write = [&](const char* ending, std::string_view bytes) {
+    write_file_atomic(files.emplace_back(stem + ending), bytes);
+  };
+  write(".mask", map.bytes());
+  write(".jpg", encode_jpeg(on_screen(seen)));
+  write(".table", table.bytes());
+  if (objects) write(".objects", objects->bytes());
+  return files;
 }
 
 void finish_result(const MeasuredResult& result) {
@@ -177,6 +204,8 @@ void finish_result(const MeasuredResult& result) {
                {"warnings", result.warnings},
                {"notes", result.notes},
                {"shrink", result.shrink},
+               {"tables", result.has_maps()},
+               {"separated", to_json(result.separated)},
                {"colours", Json::array()},
                {"images", Json::array()}});
   for (const Colour& one : result.colours)
@@ -224,6 +253,8 @@ MeasuredResult read_result(const fs::path& folder) {
   get("warnings", result.warnings);
   if (json.contains("notes")) get("notes", result.notes);
   get("shrink", result.shrink);
+  if (json.contains("tables")) get("tables", result.has_tables);
+  result.separated = separated_from_json(json.value("separated", Json()), what);
   if (json.contains("withdrawn")) get("withdrawn", result.withdrawn);
   for (const auto& [red, green, blue] :
        json_get<std::vector<std::array<std::uint8_t, 3>>>(json, "colours", what))

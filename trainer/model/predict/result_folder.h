@@ -14,7 +14,8 @@
 #include "libfrag/fetch/shown_images.h"
 #include "libfrag/image/draw.h"
 #include "trainer/data/settings/target.h"
-#include "trainer/model/predict/picture.h"
+#include "trainer/model/objects/object_table.h"
+#include "trainer/model/objects/separation.h"
 
 namespace frag::trainer {
 
@@ -47,11 +48,17 @@ struct MeasuredResult {
   std::vector<MeasuredImage> images{};
   std::size_t withdrawn = 0;            // images that it lacks for that reason
   std::vector<SkippedImage> ignored{};  // files that were not taken for images; only written
+  bool has_tables = false;              // of its objects or regions; results of 0.6.0 lack them
+  Separated separated{};
 
   bool has_maps() const { return task_of(target_of_unit(unit)).has_maps; }
   // Only then. The picture is RGB, and may be smaller than the map.
   LabelImage map_of(const MeasuredImage& image) const;
   Image picture_of(const MeasuredImage& image) const;
+  // If it has no tables, that of the map's regions, without levels.
+  ObjectTable table_of(const MeasuredImage& image) const;
+  // Only if they are separated.
+  ObjectMap objects_of(const MeasuredImage& image) const;
 };
 
 // Of the picture, as yet without answers.
@@ -63,7 +70,8 @@ MeasuredImage measured_image_from_json(const Json& json, const std::string& what
 void begin_result(const std::filesystem::path& folder, const std::vector<std::string>& places);
 // `listed` is the list of the folder. Returns the files.
 std::vector<std::filesystem::path> write_result_map(ShownImages& listed, const Picture& picture,
-                                                    const LabelImage& map);
+                                                    const LabelImage& map, const ObjectTable& table,
+                                                    const std::optional<ObjectMap>& objects);
 // Also removes the maps of images that it no longer has.
 void finish_result(const MeasuredResult& result);
 

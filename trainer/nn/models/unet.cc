@@ -163,22 +163,31 @@ std::shared_ptr<Model> build_unet(const Shape& shape) {
 }  // namespace
 
 std::vector<Kind> unet_kinds() {
-  return {{.name = kUnet,
-           .summary = "U-Net on ResNet-18: a class for each pixel, learned from masks",
-           .smallest_input = 2 * kUnetStride,
-           .defaults = {.input = 160,
-                        .batch = 6,
-                        .learning_rate = 0.01,
-                        .settings = {{"optimizer", "adamw"},
-                                     {"schedule", "linear"},
-                                     {"warmup", "2%"},
-                                     {"head_rate", 4},
-                                     {"augment", kUnetAugment},
-                                     {"keep_statistics", false},
-                                     {"logit_adjustment", 0}},
-                        .expects_encoder = true},
-           .build = build_unet,
-           .target = trainer::Target::pixel}};
+  const Kind of_pixels{.name = kUnet,
+                       .summary = "U-Net on ResNet-18: a class for each pixel, learned from masks",
+                       .smallest_input = 2 * kUnetStride,
+                       .defaults = {.input = 160,
+                                    .batch = 6,
+                                    .learning_rate = 0.01,
+                                    .settings = {{"optimizer", "adamw"},
+                                                 {"schedule", "linear"},
+                                                 {"warmup", "2%"},
+                                                 {"head_rate", 4},
+                                                 {"augment", kUnetAugment},
+                                                 {"keep_statistics", false},
+                                                 {"logit_adjustment", 0}},
+                                    .expects_encoder = true},
+                       .build = build_unet,
+                       .target = trainer::Target::pixel};
+  Kind of_objects = of_pixels;
+  of_objects.name = kUnetOfObjects;
+  of_objects.summary = "the same, which also separates objects that touch";
+  of_objects.build = [](Shape shape) {
+    ++shape.classes;
+    return build_unet(shape);
+  };
+  of_objects.target = trainer::Target::object;
+  return {of_pixels, of_objects};
 }
 
 }  // namespace frag::models

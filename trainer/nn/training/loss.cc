@@ -6,7 +6,7 @@
 #include <ATen/Functions.h>
 #include <ATen/TensorOperators.h>
 
-#include "libfrag/image/label_image.h"
+#include "libfrag/image/objects/object_depths.h"
 #include "trainer/nn/data_parallel/group.h"
 
 namespace frag::trainer {
@@ -37,6 +37,8 @@ at::Tensor labels_in(const Batch& batch) {
 class LossOfItems final : public Loss {
  public:
   LossOfItems(const ModelCard& card, const TrainSettings& settings) : Loss(settings) {
+    if (parse_augmentation(settings.augment).zoom > 0)
+      throw Error(Errc::usage, "zoom is for networks of pixels and objects, not for " + card.model);
     if (settings.shrink == 1) return;
     throw Error(Errc::usage, "shrink is for the model unet, not for " + card.model +
                                  "; choose the size with input");
@@ -61,7 +63,7 @@ class LossOfItems final : public Loss {
 };
 
 // The cross entropy and the Dice loss of the labelled pixels; both are 0 without any.
-class LossOfPixels final : public Loss {
+class LossOfPixels : public Loss {
  public:
   LossOfPixels(const ModelCard& card, const TrainSettings& settings)
       : Loss(settings), edge_(card.input) {
@@ -111,6 +113,35 @@ class LossOfPixels final : public Loss {
   const std::int64_t edge_;
 };
 
+// The same, and the cross entropy of the depths of the labelled pixels.
+class LossOfObjects final : public LossOfPixels {
+ public:
+  LossOfObjects(const ModelCard& card, const TrainSettings& settings)
+      : LossOfPixels(card, settings) {
+    if (settings.cutmix > 0)
+      throw Error(Errc::usage, "cutmix would cut objects without their depths; leave it out");
+  }
+
+  at::Tensor of(const at::Tensor& logits, const at::Tensor& codes) const override {
+    constexpr double kWeightOfDepth = 4;
+    const at::Tensor labelled = codes.ne(kUnlabelled).to(at::kFloat);
+    const at::Tensor depths = codes.bitwise_and(kDepthCodes - 1).to(at::kFloat) / (kDepthCodes - 1);
+    const at::Tensor of_depths = at::binary_cross_entropy_with_logits(
+        logits.select(1, -1), depths, labelled, {}, at::Reduction::Sum);
+    return LossOfPixels::of(logits.slice(1, 0, -1), classes_in(codes)) +
+           kWeightOfDepth * of_depths / labelled.sum().clamp_min(1);
+  }
+
+  double right(const at::Tensor& logits, const at::Tensor& codes) const override {
+    return LossOfPixels::right(logits.slice(1, 0, -1), classes_in(codes));
+  }
+
+ private:
+  static at::Tensor classes_in(const at::Tensor& codes) {
+    return codes.div(kDepthCodes, "trunc").masked_fill_(codes.eq(kUnlabelled), kUnlabelled);
+  }
+};
+
 }  // namespace
 
 at::Tensor Loss::entropy(const at::Tensor& logits, const at::Tensor& targets, bool as_sum) const {
@@ -120,6 +151,7 @@ at::Tensor Loss::entropy(const at::Tensor& logits, const at::Tensor& targets, bo
 }
 
 std::unique_ptr<Loss> loss_for(const ModelCard& card, const TrainSettings& settings) {
+  if (card.target == Target::object) return std::make_unique<LossOfObjects>(card, settings);
   if (card.target == Target::pixel) return std::make_unique<LossOfPixels>(card, settings);
   return std::make_unique<LossOfItems>(card, settings);
 }

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/objects/object_table.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <utility>
+
+#include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
+#include "libfrag/image/part.h"
+#include "trainer/data/part_result.h"
+#include "trainer/evaluation/metrics/region_sizes.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::array kColumnsOfChannel{"mean_", "sum_", "ring_", "ratio_", "saturated_"};
+constexpr std::size_t kNumbersOfShape = 12, kNumbersOfLevels = 3;
+
+// Calls `visit` for all members, in the order in which they are stored.
+void for_each_number(auto& table, const auto& visit) {
+  for (auto& one : table.shapes.regions) {
+    std::apply([&](auto&... members) { (visit(members), ...); },
+               std::tie(one.object, one.number, one.area, one.x, one.y, one.largest_diameter,
+                        one.corner_diameter, one.aspect_ratio, one.solidity, one.touches_edge,
+                        one.spans, one.weight));
+  }
+  for (auto& one : table.levels) {
+    for (auto* member : {&one.sum, &one.ring, &one.saturated}) visit(*member);
+  }
+}
+
+void remark_on_saturation(const ObjectTable& table, std::vector<PictureRemark>& remarks) {
+  for (std::size_t c = 0; c < table.channels.size(); ++c) {
+    bool is_saturated = false;
+    for (std::size_t i = c; i < table.levels.size(); i += table.channels.size())
+      is_saturated = is_saturated || table.levels[i].saturated > 0;
+    if (!is_saturated) continue;
+    const std::string& name = table.channels[c];
+    remarks.push_back({{"saturated", "the channel " + name +
+                                         " is saturated in some objects, so their levels are too "
+                                         "low; the column saturated_" +
+                                         name + " shows which"}});
+  }
+}
+
+}  // namespace
+
+void ObjectTable::erase_smaller(double least_area) {
+  std::vector<ObjectLevels> kept;
+  auto own = levels.begin();
+  std::erase_if(shapes.regions, [&](const ConnectedRegion& one) {
+    const auto first = std::exchange(own, own + std::ssize(channels));
+    if (static_cast<double>(one.area) < least_area) return true;
+    kept.insert(kept.end(), first, own);
+    return false;
+  });
+  levels = std::move(kept);
+}
+
+std::string ObjectTable::bytes() const {
+  std::vector<double> numbers;
+  for_each_number(*this, [&](auto member) { numbers.push_back(static_cast<double>(member)); });
+  ComputedPart file{{{"objects", shapes.regions.size()},
+                     {"channels", channels},
+                     {"lengths", shapes.lengths},
+                     {"crossings", shapes.crossings}}};
+  file.set("numbers", numbers);
+  return write_part(file, {});
+}
+
+ObjectTable ObjectTable::from_bytes(std::string bytes, std::size_t classes) {
+  const std::string what = "its table";
+  const auto require = [&what](bool holds) {
+    if (!holds) throw Error(Errc::bad_input, what + " has wrong numbers");
+  };
+  const ComputedPart file = read_part(std::move(bytes));
+  const auto numbers = file.get<double>("numbers");
+  const auto count = json_get<std::size_t>(file.head, "objects", what);
+  ObjectTable table{{{},
+                     json_get<PerLabel<double>>(file.head, "lengths", what),
+                     json_get<PerLabel<double>>(file.head, "crossings", what)},
+                    json_get<std::vector<std::string>>(file.head, "channels", what)};
+  require(count <= numbers.size() &&
+          count * (kNumbersOfShape + kNumbersOfLevels * table.channels.size()) == numbers.size());
+  table.shapes.regions.resize(count);
+  table.levels.resize(count * table.channels.size());
+  auto next = numbers.begin();
+  for_each_number(table, [&]<class Member>(Member& member) {
+    if constexpr (std::is_integral_v<Member>)
+      require(*next >= 0 &&
+              *next / 2 < static_cast<double>(std::numeric_limits<Member>::max() / 2 + 1));
+    member = static_cast<Member>(*next++);
+  });
+  for (const ConnectedRegion& one : table.shapes.regions) require(one.number < classes);
+  return table;
+}
+
+ObjectTable measure_objects(const Picture& picture, const LabelImage& map, const ObjectMap* objects,
+                            int ring, std::vector<PictureRemark>& remarks) {
+  const ObjectMap regions = objects != nullptr ? ObjectMap() : regions_of(map);
+  const ObjectMap& measured = objects != nullptr ? *objects : regions;
+  RawChannels raw = picture.raw ? picture.raw()
+                                : RawChannels{.remark =
+                                                  "its levels are not measured, because a "
+                                                  "dataset has only prepared ones; give its files"};
+  if (!raw.remark.empty()) remarks.push_back({{"unmeasured_levels", raw.remark}, true});
+  ObjectTable table{measure_shapes(measured, map)};
+  if (!raw.pixels) return table;
+  for (const std::string& name : raw.names) table.channels.push_back(printable(name));
+  const Image whole = raw.pixels->by_region() ? Image() : raw.pixels->whole();
+  const auto read = [&](const Box& box) {
+    return whole.empty() ? raw.pixels->region(box) : part_of(whole, box);
+  };
+  table.levels = measure_levels(
+      measured, {read, table.channels.size(), picture.region.get(), ring, objects == nullptr});
+  remark_on_saturation(table, remarks);
+  return table;
+}
+
+ObjectColumns::ObjectColumns(bool in_micrometres, const std::vector<std::string>& channels)
+    : in_micrometres_(in_micrometres) {
+  const std::string unit = in_micrometres ? "um" : "px";
+  titles_ = {"x",
+             "y",
+             "area_" + unit + "2",
+             "equivalent_diameter_" + unit,
+             "largest_diameter_" + unit,
+             "feret_of_imagej_" + unit,
+             "aspect_ratio",
+             "solidity",
+             "touches_edge",
+             "weight"};
+  add_channels(channels);
+}
+
+void ObjectColumns::add_channels(const std::vector<std::string>& channels) {
+  for (const std::string& name : channels) {
+    if (std::ranges::count(channels_, name) > 0) continue;
+    channels_.push_back(name);
+    for (const char* kind : kColumnsOfChannel) titles_.push_back(kind + name);
+  }
+}
+
+std::size_t ObjectColumns::saturation_of(std::size_t column) const {
+  return column - (column - kOfShape) % kColumnsOfChannel.size() + kColumnsOfChannel.size() - 1;
+}
+
+std::vector<double> ObjectColumns::row_of(const ObjectTable& table, std::size_t row,
+                                          const Footprint& place) const {
+  const ConnectedRegion& one = table.shapes.regions[row];
+  const double unit = in_micrometres_ ? place.micrometres_per_pixel : 1;
+  const auto pixels = static_cast<double>(one.area);
+  std::vector<double> values{place.x + one.x * place.pixel_width,
+                             place.y + one.y * place.pixel_height,
+                             pixels * unit * unit,
+                             equivalent_diameter(pixels * unit * unit),
+                             one.largest_diameter * unit,
+                             one.corner_diameter * unit,
+                             one.aspect_ratio,
+                             one.solidity,
+                             one.touches_edge ? 1.0 : 0.0,
+                             one.weight};
+  for (const std::string& name : channels_) {
+    const auto c =
+        static_cast<std::size_t>(std::ranges::find(table.channels, name) - table.channels.begin());
+    const ObjectLevels own = c < table.channels.size()
+                                 ? table.levels[row * table.channels.size() + c]
+                                 : ObjectLevels{NAN, NAN, NAN};
+    const double mean = own.sum / pixels;
+    // A ring of 0 makes any level infinitely brighter, which a median or a threshold can take.
+    values.insert(values.end(), {mean, own.sum * place.pixel_width * place.pixel_height, own.ring,
+                                 mean / own.ring, own.saturated});
+  }
+  return values;
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// A row for each object of an image, or for each of its connected regions. `predict` measures it,
+// and a study reads it (docs/reference/objects.md). Values.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "libfrag/image/objects/connected_regions.h"
+#include "libfrag/image/objects/object_levels.h"
+#include "trainer/model/predict/picture.h"
+
+namespace frag::trainer {
+
+struct ObjectTable {
+  MapRegions shapes{};
+  std::vector<std::string> channels{};
+  std::vector<ObjectLevels> levels{};  // [objects, channels], over the pixels of the map
+
+  void erase_smaller(double least_area);
+
+  std::string bytes() const;
+  // Errc::bad_input if they are damaged.
+  static ObjectTable from_bytes(std::string bytes, std::size_t classes);
+};
+
+// Reads all channels of the picture's file. Without `objects`, it takes the regions of the map.
+// `remarks` gets what the user should know of the levels.
+ObjectTable measure_objects(const Picture& picture, const LabelImage& map, const ObjectMap* objects,
+                            int ring, std::vector<PictureRemark>& remarks);
+
+// The columns with numbers, for tables whose images may have other channels.
+class ObjectColumns {
+ public:
+  // From x to weight; the others are levels.
+  static constexpr std::size_t kOfShape = 10;
+
+  // Lengths are in micrometres, or else in pixels.
+  ObjectColumns(bool in_micrometres, const std::vector<std::string>& channels);
+  // Those that it lacks so far.
+  void add_channels(const std::vector<std::string>& channels);
+
+  const std::vector<std::string>& titles() const { return titles_; }
+  // The column that says whether the levels of this one are saturated; it is one of levels.
+  std::size_t saturation_of(std::size_t column) const;
+  // NaN where the table has no value.
+  std::vector<double> row_of(const ObjectTable& table, std::size_t row,
+                             const Footprint& place) const;
+
+ private:
+  bool in_micrometres_;
+  std::vector<std::string> channels_, titles_;
+};
+
+}  // namespace frag::trainer

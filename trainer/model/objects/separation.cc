@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/objects/separation.h"
+
+#include <algorithm>
+#include <array>
+
+#include "libfrag/base/option_names.h"
+#include "libfrag/base/text.h"
+#include "trainer/evaluation/metrics/region_sizes.h"
+
+namespace frag::trainer {
+namespace {
+
+constexpr std::array<std::string_view, 4> kWaysToSeparate{"", "shape", "depth", "masks"};
+
+PerLabel<bool> flags_of_classes(const ModelCard& card, const Separated& separated) {
+  PerLabel<bool> flags{};
+  for (std::size_t c = 0; c < card.classes.size(); ++c) flags[c] = separated.has(card.classes[c]);
+  return flags;
+}
+
+}  // namespace
+
+bool Separated::has(const std::string& name) const {
+  return by == By::nothing || std::ranges::count(classes, name) > 0;
+}
+
+Separated separated_by(const ModelCard& card, const std::vector<std::string>& by_shape) {
+  const bool has_depths = task_of(card.target).has_depths;
+  if (has_depths && !by_shape.empty())
+    throw Error(Errc::usage, "this model has learned to separate its objects; leave out " +
+                                 spelled("--separate"));
+  for (const std::string& name : by_shape) {
+    if (std::ranges::count(card.classes, name) == 0)
+      throw Error(Errc::usage, spelled("--separate") + ": " + is_none_of(name, card.classes));
+  }
+  if (!has_depths && by_shape.empty()) return {};
+  Separated made{has_depths ? Separated::By::depth : Separated::By::shape};
+  for (const std::string& name : card.classes) {
+    if (has_depths ? !is_ground(card.labels, name) : std::ranges::count(by_shape, name) > 0)
+      made.classes.push_back(name);
+  }
+  if (!has_depths && made.classes == card.classes)
+    throw Error(Errc::usage, "objects have a shape only against a background; leave that out of " +
+                                 spelled("--separate"));
+  return made;
+}
+
+Json to_json(const Separated& separated) {
+  if (!separated) return {};
+  return {{"by", kWaysToSeparate.at(static_cast<std::size_t>(separated.by))},
+          {"classes", separated.classes}};
+}
+
+Separated separated_from_json(const Json& json, const std::string& what) {
+  if (json.is_null()) return {};
+  const auto* const way =
+      std::ranges::find(kWaysToSeparate, json_get<std::string>(json, "by", what));
+  if (way == kWaysToSeparate.end())
+    throw Error(Errc::bad_input, what + " is from a later release of libfrag; install that");
+  return {static_cast<Separated::By>(way - kWaysToSeparate.begin()),
+          json_get<std::vector<std::string>>(json, "classes", what)};
+}
+
+PerLabel<bool> classes_of_objects(const ModelCard& card) {
+  return flags_of_classes(card, separated_by(card));
+}
+
+Separation separation_for(const ModelCard& card, const Separated& separated,
+                          const LabelImage* depths) {
+  const PerLabel<bool> classes = flags_of_classes(card, separated);
+  if (depths != nullptr)
+    return {classes, depths, card.objects.least_depth, card.objects.prominence,
+            card.objects.least_area};
+  return {.classes = classes, .least_area = kLeastRegionArea};
+}
+
+std::vector<std::uint64_t> counts_of(const ObjectMap& objects, std::size_t classes) {
+  std::vector<std::uint64_t> counts(classes);
+  for (const MapObject& one : objects.objects()) ++counts.at(one.class_number);
+  return counts;
+}
+
+}  // namespace frag::trainer
