@@ -35,10 +35,12 @@ MAY_NAME_STREAMS = (
     "libfrag/base/file.cc",  # opens standard output for a program
     "trainer/distributed/boinc/absent_library.cc",  # a signal handler, which can only call write()
 )
-AUTO_FOLDERS = "plan", "prepare", "heads", "encoder", "task", "pixels", "images", "labelling"
+AUTO_FOLDERS = (
+    "plan", "prepare", "heads", "encoder", "task", "pixels", "objects", "images", "labelling",
+)  # fmt: skip
 AUTO_ORDER = *AUTO_FOLDERS, "automatic.h", "automatic.cc"
 OF_A_TASK = re.compile(
-    r"/(pixels|images)/|/map_\w+\.\w+$|pixel_method|predict_pixels|model/classifier"
+    r"/(pixels|objects|images)/|/map_\w+\.\w+$|pixel_method|predict_pixels|model/classifier"
 )
 ASKS = re.compile(r'[!=]= (trainer::)?Target::|[!=]= "pixel"|classifies_pixels\(')
 MOST_ASKING = 10

@@ -21,6 +21,7 @@
 #include "trainer/auto/images/explaining.h"
 #include "trainer/auto/images/fair_test.h"
 #include "trainer/auto/images/image_task.h"
+#include "trainer/auto/objects/object_task.h"
 #include "trainer/auto/pixels/pixel_task.h"
 #include "trainer/auto/plan/expected_time.h"
 #include "trainer/auto/prepare/model_folder.h"
@@ -33,6 +34,7 @@ namespace frag::trainer {
 namespace {
 
 const TaskKind& kind_of_task(Target target) {
+  if (target == Target::object) return kTaskOfObjects;
   return target == Target::pixel ? kTaskOfPixels : kTaskOfImages;
 }
 
@@ -114,9 +116,13 @@ class AutoRun {
     NetworkStage* const stage = task_->network_stage();
     if (stage != nullptr) {
       begin_training(request_.model, request_.data.command);
-      write_model(task_->judge(), kind_.unfinished);
-      tell_status(request_.model.string() + " can be used now. " + kind_.second_stage +
-                  " to improve it; if you stop that, the same command continues");
+      if (kind_.unfinished == nullptr) {
+        tell_status("if you stop the training, the same command continues it");
+      } else {
+        write_model(task_->judge(), kind_.unfinished);
+        tell_status(request_.model.string() + " can be used now. " + kind_.second_stage +
+                    " to improve it; if you stop that, the same command continues");
+      }
       train(stage->hold_out());
       stage->compare();
       train(stage->go_on());

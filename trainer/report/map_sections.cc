@@ -7,6 +7,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/report/html.h"
 #include "trainer/evaluation/verdict/map_measures.h"
+#include "trainer/evaluation/verdict/object_measures.h"
 #include "trainer/evaluation/verdict/wording.h"
 #include "trainer/model/predict/class_map.h"
 #include "trainer/report/run_sections.h"
@@ -56,6 +57,23 @@ std::string pixel_confusion(const Trial& trial) {
                     headings, rows);
 }
 
+// In the order of ObjectFate. People with a colour deficiency can tell them apart (Okabe and Ito
+// 2008).
+std::vector<Colour> colours_of_fates() {
+  return {{0, 158, 115}, {86, 180, 233}, {240, 228, 66}, {204, 121, 167}, {213, 94, 0}};
+}
+
+std::string object_fates(const Verdict& verdict) {
+  std::vector<std::vector<std::string>> rows = of_objects::fate_rows(verdict);
+  if (rows.empty()) return "";
+  rows.erase(rows.begin());
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    rows[i][0].insert(0, html_swatch(colours_of_fates()[i]));
+  return "<h2>Objects</h2>\n" +
+         html_table("What became of the labelled objects, with the colours of the outlines below",
+                    {"objects", "#number", "#share", "meaning"}, rows);
+}
+
 std::string pixel_examples(std::span<const MapExample> examples, const ModelCard& card) {
   if (examples.empty()) return "";
   std::string html =
@@ -68,8 +86,13 @@ std::string pixel_examples(std::span<const MapExample> examples, const ModelCard
   };
   for (const MapExample& one : examples) {
     add(one.pixels, one.name);
-    add(with_classes(one.pixels, one.labels, class_colours(card)), "Its labels");
-    add(with_classes(one.pixels, one.predicted, class_colours(card)), "Its map");
+    if (task_of(card.target).has_depths) {
+      add(with_outlines(one.pixels, one.labels, colours_of_fates()), "Its labelled objects");
+      add(with_outlines(one.pixels, one.predicted, colours_of_fates()), "Its found objects");
+    } else {
+      add(with_classes(one.pixels, one.labels, class_colours(card)), "Its labels");
+      add(with_classes(one.pixels, one.predicted, class_colours(card)), "Its map");
+    }
   }
   return html + "</div>\n";
 }
@@ -77,9 +100,11 @@ std::string pixel_examples(std::span<const MapExample> examples, const ModelCard
 std::string pixel_images(const Trial& trial) {
   std::vector<std::size_t> order(trial.size());
   std::iota(order.begin(), order.end(), 0);
-  std::ranges::stable_sort(order, {},
-                           [&](std::size_t i) { return trial.maps[i].counts.accuracy(); });
+  std::ranges::stable_sort(order, {}, [&](std::size_t i) { return trial.maps[i].score(); });
   order.resize(std::min(order.size(), kListedImages));
+  const bool has_objects = task_of(trial.target).has_depths;
+  std::vector<std::string> headings{"image", "#labelled", "#right", "#mean IoU"};
+  if (has_objects) headings.insert(headings.end(), {"#objects", "#found", "#average precision"});
   std::vector<std::vector<std::string>> rows;
   rows.reserve(order.size());
   for (const std::size_t i : order) {
@@ -87,10 +112,14 @@ std::string pixel_images(const Trial& trial) {
     rows.push_back({html_text(trial.names[i]), percent_text(map.coverage),
                     format_fixed(100 * map.counts.accuracy(), 1) + " %",
                     format_fixed(map.counts.mean_iou(), 3)});
+    if (!has_objects) continue;
+    rows.back().insert(rows.back().end(), {format_count(map.objects.labelled.size()),
+                                           format_count(map.objects.found.size()),
+                                           format_fixed(map.objects.precision(), 3)});
   }
   return "<h2>Images</h2>\n" + html_table(format_count(order.size()) + " of " +
                                               count_of(trial.size(), "image") + ", the worst first",
-                                          {"image", "#labelled", "#right", "#mean IoU"}, rows);
+                                          headings, rows);
 }
 
 }  // namespace
@@ -103,7 +132,8 @@ const char* const kMapStyle = R"(
 
 std::string map_sections(const Report& report) {
   if (!report.verdict->maps) return "";
-  std::string html = pixel_classes(*report.verdict, class_colours(report.card)) +
+  std::string html = object_fates(*report.verdict) +
+                     pixel_classes(*report.verdict, class_colours(report.card)) +
                      pixel_sizes_table(*report.verdict);
   if (report.trial == nullptr) return html;
   return html + pixel_confusion(*report.trial) + pixel_examples(report.examples, report.card) +

@@ -59,6 +59,13 @@ constexpr Work kSaerens{
     "Saerens et al. 2002",
     "Saerens M, Latinne P, Decaestecker C (2002). Adjusting the outputs of a classifier to new a "
     "priori probabilities: a simple procedure. Neural Computation 14, 21-41."};
+constexpr Work kCaicedo{
+    "Caicedo et al. 2019",
+    "Caicedo JC, Goodman A, Karhohs KW, et al. (2019). Nucleus segmentation across imaging "
+    "experiments: the 2018 Data Science Bowl. Nature Methods 16, 1247-1253."};
+constexpr Work kMeyer{
+    "Meyer 1994",
+    "Meyer F (1994). Topographic distance and watershed lines. Signal Processing 38, 113-125."};
 constexpr Work kVarma{"Varma and Simon 2006",
                       "Varma S, Simon R (2006). Bias in error estimation when using "
                       "cross-validation for model selection. BMC Bioinformatics 7, 91."};
@@ -72,7 +79,7 @@ class Methods {
   explicit Methods(const Report& report) : report_(report), card_(report.card) {}
 
   std::vector<std::string> paragraphs() && {
-    const bool maps = card_.target == Target::pixel;
+    const bool maps = task_of(card_.target).has_maps;
     sentences_.push_back(std::string(maps ? "Pixels" : "Images") + " were classified into " +
                          format_count(card_.classes.size()) +
                          " classes with libfrag " FRAG_VERSION ".");
@@ -260,6 +267,36 @@ class Methods {
     }
   }
 
+  void describe_separation() {
+    const ObjectThresholds& own = card_.objects;
+    sentences_.push_back(
+        "It also learned each pixel's distance from the edge of its object, as a share of the "
+        "largest in that object. A watershed" +
+        cite(kMeyer) +
+        " from the maxima of that output "
+        "which exceed " +
+        format_fixed(own.least_depth, 2) + " and stand " + format_fixed(own.prominence, 2) +
+        " above their surroundings gave the objects; those below " +
+        format_fixed(own.least_area, 0) + " px were dropped.");
+  }
+
+  void describe_test_of_objects(const Verdict& verdict) {
+    sentences_.push_back(
+        "The model was tested on " + count_of(verdict.objects.value().labelled, "labelled object") +
+        " of " + count_of(verdict.items, "image") + " in " + count_of(verdict.groups, "group") +
+        ". Objects match if their intersection over union exceeds 0.5, and the average precision "
+        "is "
+        "TP / (TP + FP + FN)" +
+        cite(kCaicedo) + ".");
+    if (const std::optional<LearnedOn>& more = verdict.maps.value().learned_on) {
+      sentences_.push_back(
+          "Each group was tested with the thresholds that the other held-out groups favoured. "
+          "After "
+          "the test, the network went on to learn from all " +
+          count_of(more->images, "image") + ".");
+    }
+  }
+
   void describe_unet() {
     const std::vector<std::string>& names = card_.seen.published;
     const std::string start =
@@ -272,6 +309,7 @@ class Methods {
         "It learned from fragments of " + std::to_string(card_.input * card_.shrink) + " px" +
         (card_.shrink > 1 ? ", shrunk by a factor of " + std::to_string(card_.shrink) : "") +
         ", with the sum of the cross entropy and the Dice loss on their labelled pixels.");
+    if (task_of(card_.target).has_depths) describe_separation();
     if (chosen("odds").empty()) return;
     sentences_.push_back(
         "The odds of classes that the strokes over-represent were then lowered, in a "
@@ -294,6 +332,7 @@ class Methods {
   }
 
   void describe_test_of_maps(const Verdict& verdict) {
+    if (verdict.objects) return describe_test_of_objects(verdict);
     const std::size_t complete = verdict.maps.value().complete;
     sentences_.push_back(
         "The classifier was tested on the labelled pixels of " + count_of(verdict.items, "image") +

@@ -90,8 +90,9 @@ std::string origin_of_figures(const Report& report) {
 std::string page_header(const Report& report) {
   std::string html = "<h1>" + html_text(report.title) + "</h1>\n<p class=\"soft\">Model <code>" +
                      html_text(report.card.model) + "</code> for " +
-                     format_count(report.card.classes.size()) +
-                     (report.card.target == Target::pixel ? " classes of pixels" : " classes");
+                     format_count(report.card.classes.size()) + " classes";
+  if (const TaskFacts& task = task_of(report.card.target); task.has_maps)
+    html += " of " + std::string(task.unit) + "s";
   if (!report.record.history.empty())
     html += ", " + count_of(report.record.history.front().values.size(), "epoch");
   if (!report.record.day.empty()) html += ", weights written on " + html_text(report.record.day);
@@ -130,7 +131,7 @@ std::string verdict_sections(const Report& report) {
     return "<p>This page has no measurements. To measure, add a dataset or a mirror after the "
            "run.</p>\n";
   }
-  if (report.verdict->target == Target::pixel)
+  if (task_of(report.verdict->target).has_maps)
     return warnings_section(report) + map_sections(report);
   return warnings_section(report) + item_sections(report) + paper_sections(report);
 }

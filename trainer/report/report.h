@@ -25,7 +25,8 @@ struct HardFragment {
   std::optional<Image> evidence;
 };
 
-// A part of a tested image. The others have its size, and class numbers.
+// A part of a tested image. The others have its size, and class numbers, or else the outlines
+// of objects with their ObjectFate.
 struct MapExample {
   std::string name;
   Image pixels, labels, predicted;

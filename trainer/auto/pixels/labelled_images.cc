@@ -49,6 +49,12 @@ PixelLabels LabelledImages::labels_of(std::uint32_t source, const Box& size,
   return {std::move(mask), size};
 }
 
+ObjectMap LabelledImages::objects_of(std::uint32_t source, const PixelLabels& labels) const {
+  ObjectMap objects = data_.folder->read_objects(source).objects;
+  objects.classify(labels.mask);
+  return objects.resized(labels.image.width, labels.image.height);
+}
+
 double LabelledImages::coverage_of(std::uint32_t source) const {
   const SourceTable& table = catalog().sources();
   return 1 - static_cast<double>(catalog().mask_areas(source).back()) /

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/image/label_image.h"
+#include "libfrag/image/objects/object_map.h"
 #include "trainer/auto/prepare/preparing_types.h"
 #include "trainer/model/predict/picture.h"
 
@@ -38,6 +38,10 @@ class LabelledImages {
   // Any thread.
   PixelLabels labels_of(std::uint32_t source, const Box& size,
                         const std::vector<std::string>& classes) const;
+
+  // Those of a source at the size of its labels, each with the class of most of its pixels. Any
+  // thread.
+  ObjectMap objects_of(std::uint32_t source, const PixelLabels& labels) const;
 
   // The share of the source's pixels that have a label.
   double coverage_of(std::uint32_t source) const;

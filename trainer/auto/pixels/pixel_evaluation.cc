@@ -37,6 +37,7 @@ std::vector<KeyText> keys_of_labels(const LabelRule& trained, const std::filesys
         "give those of the test with " +
         spelled("--region") + " or " + spelled("--table"));
   by_default("region", trained.region);
+  by_default("objects", trained.objects ? "true" : "");
   if (stated("values") == keys.end()) by_default("labels", trained.annotations);
   // The values count the files of the classes, so these must come in the same order.
   if (stated("values") == keys.end() && patterns_in(trained.mask).size() > 1)
@@ -81,6 +82,7 @@ PixelEvaluation evaluate_pixels(PixelClassifier& classifier, const std::vector<s
       are_images(places) ? keys_of_labels(classifier.labels, places.front(), keys) : keys, asked);
   const PreparedData& data = test.data();
   const Catalog& catalog = data.folder->catalog();
+  if (task_of(classifier.card.target).has_depths) catalog.require_objects();
   require_same_field(classifier.card.recipe.value(), catalog.recipe());
   const bool has_splits = catalog.splits().size() > 1 || asked.split != usual.split;
   const LabelledImages images(data, sources_in(catalog, has_splits ? asked.split : ""));

@@ -392,10 +392,7 @@ class PixelLearner {
     if (tested_share_ < 1 && folds_ > 1)
       test_.verdict.warnings.push_back(warning_of_sample(tested_share_, true));
     warn_of_unlabelled_rest();
-    if (is_one_group_ && folds_ > 1) {
-      test_.verdict.warnings.push_back(
-          {"one_group", "All images are one group, so the maps of other specimens may be worse."});
-    }
+    if (is_one_group_ && folds_ > 1) test_.verdict.warnings.push_back(warning_of_one_group());
   }
 
   const PixelTask& task_;

@@ -44,11 +44,7 @@ class TaskOfPixels final : public LearningTask {
  public:
   explicit TaskOfPixels(const Prepared& prepared) : prepared_(prepared) {}
 
-  std::string data_of_test() const override {
-    const std::string& table = catalog_.recipe().labels.table;
-    return shell_word(request_.data.places.front()) +
-           (table.empty() ? "" : " --table " + shell_word(table));
-  }
+  std::string data_of_test() const override { return data_of_test_for_maps(prepared_); }
 
   bool plan() override {
     consider_network();
@@ -76,19 +72,9 @@ class TaskOfPixels final : public LearningTask {
 
   Judged judge() override {
     PixelClassifier& classifier = learned_.value().classifier;
-    const PixelTest& test = learned_->test;
     warn_of_unused({{"--input", request_.encoder.input && encoder_ && classifier.network}},
                    "the network has replaced the encoder; keep that with --frozen");
-    classifier.card.colours = colour_numbers_for(classifier.card.classes, request_.colours);
-    return {.card = classifier.card,
-            .trial = test.trial,
-            .verdict = test.verdict,
-            .weights =
-                [&classifier](const Json& figures) {
-                  classifier.card.verdict = figures;
-                  return classifier.weights();
-                },
-            .examples = test.examples};
+    return judged_maps(classifier, learned_->test, request_);
   }
 
  private:
@@ -96,6 +82,12 @@ class TaskOfPixels final : public LearningTask {
     tell_choice({"unit", "one class per pixel",
                  request_.data.target == Target::pixel ? "as --per says"
                                                        : "the images have masks or outlines"});
+    if (!PixelTest({}, images_).trial.classes_of_objects.empty() &&
+        catalog_.recipe().labels.from == LabelsFrom::mask)
+      tell_note(
+          "the masks number single objects; to count and measure those also where they touch, "
+          "add " +
+          spelled("--per", "object"));
     warn_of_unused({{"--target-accuracy", request_.target_accuracy != kUsualTargetAccuracy}},
                    "a classifier of pixels marks no answers to check");
     Grid* const grid = prepared_.grid;
@@ -103,10 +95,7 @@ class TaskOfPixels final : public LearningTask {
     if (prepared_.no_network) {
       tell_choice(*prepared_.no_network);
     } else {
-      stage_ =
-          MapStage::consider({images_, request_.model / kModelTraining, 60 * request_.minutes,
-                              request_.has_time, request_.encoder.from, named_ ? &*named_ : nullptr,
-                              request_.from_scratch, request_.warm_start, request_.seed, grid});
+      stage_ = MapStage::consider(map_task_of(prepared_, images_));
     }
     warn_of_unused({{"--invitation", !stage_ && grid != nullptr},
                     {"--warm-start", !stage_ && request_.warm_start}},
@@ -160,6 +149,39 @@ class TaskOfPixels final : public LearningTask {
 };
 
 }  // namespace
+
+std::string data_of_test_for_maps(const Prepared& prepared) {
+  const std::string& table = prepared.from.catalog.recipe().labels.table;
+  return shell_word(prepared.request.data.places.front()) +
+         (table.empty() ? "" : " --table " + shell_word(table));
+}
+
+MapTask map_task_of(const Prepared& prepared, const LabelledImages& images) {
+  const AutoRequest& request = prepared.request;
+  return {images,
+          request.model / kModelTraining,
+          60 * request.minutes,
+          request.has_time,
+          request.encoder.from,
+          prepared.named ? &*prepared.named : nullptr,
+          request.from_scratch,
+          request.warm_start,
+          request.seed,
+          prepared.grid};
+}
+
+Judged judged_maps(PixelClassifier& classifier, const PixelTest& test, const AutoRequest& request) {
+  classifier.card.colours = colour_numbers_for(classifier.card.classes, request.colours);
+  return {.card = classifier.card,
+          .trial = test.trial,
+          .verdict = test.verdict,
+          .weights =
+              [&classifier](const Json& figures) {
+                classifier.card.verdict = figures;
+                return classifier.weights();
+              },
+          .examples = test.examples};
+}
 
 const TaskKind kTaskOfPixels{
     .check = check_options_for_pixels,

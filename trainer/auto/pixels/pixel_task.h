@@ -3,10 +3,16 @@
 // The task of `fragtrain auto` that gives a class to each pixel.
 #pragma once
 
-#include "trainer/auto/task/task.h"
+#include "trainer/auto/pixels/network/unet_stage.h"
+#include "trainer/auto/pixels/pixel_test.h"
 
 namespace frag::trainer {
 
 extern const TaskKind kTaskOfPixels;
+
+// What the task of objects has in common with it.
+std::string data_of_test_for_maps(const Prepared& prepared);
+MapTask map_task_of(const Prepared& prepared, const LabelledImages& images);
+Judged judged_maps(PixelClassifier& classifier, const PixelTest& test, const AutoRequest& request);
 
 }  // namespace frag::trainer

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <atomic>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "libfrag/base/scattered.h"
@@ -11,6 +12,7 @@
 #include "libfrag/report/on_screen.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/evaluation/verdict/wording.h"
+#include "trainer/model/objects/separation.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/pixels/planes.h"
 #include "trainer/model/predict/prediction.h"
@@ -29,6 +31,11 @@ PixelTest::PixelTest(std::vector<std::string> classes, const LabelledImages& ima
   }
 }
 
+void PixelTest::set_target(Target target) {
+  trial.target = target;
+  if (task_of(target).has_depths) trial.classes_of_objects.clear();  // they may touch
+}
+
 ImageTest::ImageTest(std::string name, std::uint32_t group, std::size_t classes, bool is_shown)
     : name_(std::move(name)), group_(group), map_{PixelCounts(classes)}, is_shown_(is_shown) {}
 
@@ -45,14 +52,14 @@ void ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& la
       }
     }
   }
-  if (joined_.empty()) joined_.assign(2, {extent_of(pixels).width, extent_of(pixels).height});
+  if (joined_.empty())
+    joined_.assign(
+        2, LabelImage::filled(extent_of(pixels).width, extent_of(pixels).height, kUnlabelled));
   const std::size_t tile =
       static_cast<std::size_t>(box.y / LabelImage::kTile) * joined_[0].tiles_per_row() +
       static_cast<std::size_t>(box.x / LabelImage::kTile);
   joined_[0].set(tile, labels);
   joined_[1].set(tile, compared);
-  is_joined_.resize(joined_[0].tiles());
-  is_joined_[tile] = true;
   area_ += static_cast<double>(box.width * box.height);
   map_.counts.add(counts);
   double commonest = 0;
@@ -73,19 +80,59 @@ void ImageTest::add(const DecodedSource& pixels, const Box& box, const Image& la
   example_ = example();
 }
 
-void ImageTest::measure_regions() {
-  std::vector<LabelImage> both = std::exchange(joined_, {});
-  if (map_.counts.all() < kCompleteShare * area_) return;
-  for (LabelImage& one : both) {
-    for (std::size_t tile = 0; tile < one.tiles(); ++tile) {
-      if (is_joined_[tile]) continue;
-      const Box box = one.box_of(tile);
-      const std::string none(static_cast<std::size_t>(box.width * box.height),
-                             static_cast<char>(kUnlabelled));
-      one.set(tile, Image::from_packed(none, box.width, box.height, 1));
+ObjectMap objects_within(ObjectMap objects, const LabelImage& labels) {
+  ObjectMap placed = objects;
+  placed.classify(labels);
+  std::set<std::uint32_t> outside;
+  for (const MapObject& one : placed.objects()) {
+    if (one.class_number == kUnlabelled) outside.insert(one.number);
+  }
+  objects.erase_if([&](const MapObject& one) { return outside.contains(one.number); },
+                   ObjectMap::Numbers::of_keys);
+  return objects;
+}
+
+void ImageTest::add_objects(const DecodedSource& pixels, ObjectMap labelled, ObjectMap found) {
+  const LabelImage& labels = joined_.at(0);
+  objects_ = {objects_within(std::move(labelled), labels),
+              objects_within(std::move(found), labels)};
+  const ObjectMatch match = match_objects(objects_[0], objects_[1]);
+  map_.objects = match.counts;
+  const std::array fates{&match.of_labelled, &match.of_found};
+  std::map<std::pair<std::int64_t, std::int64_t>, int> in_tiles;  // mistakes first, then objects
+  for (std::size_t side = 0; side < 2; ++side) {
+    for (std::size_t i = 0; i < fates[side]->size(); ++i) {
+      const Box& box = objects_[side].objects()[i].box;
+      in_tiles[{box.y / LabelImage::kTile, box.x / LabelImage::kTile}] +=
+          (*fates[side])[i] == ObjectFate::matched ? 1 : 100;
     }
-    const MapRegions regions = connected_regions(one, kLeastRegionArea);
-    auto& sizes = &one == both.data() ? map_.labelled_sizes : map_.mapped_sizes;
+  }
+  const auto [row, column] = in_tiles.empty()
+                                 ? std::pair<std::int64_t, std::int64_t>()
+                                 : std::ranges::max_element(in_tiles, {}, [](const auto& one) {
+                                     return one.second;
+                                   })->first;
+  const Box box = labels.box_of(static_cast<std::size_t>(row) * labels.tiles_per_row() +
+                                static_cast<std::size_t>(column));
+  const auto outlines = [&](std::size_t side) {
+    return objects_[side].outlines_in(
+        box, [&](std::size_t i) { return static_cast<std::uint8_t>((*fates[side])[i]); });
+  };
+  const auto example = [&] {
+    return MapExample{name_, on_screen(mirrored_part(pixels, box)), outlines(0), outlines(1)};
+  };
+  mistaken_ = example();
+  if (is_shown_) example_ = example();
+}
+
+void ImageTest::measure_regions() {
+  const std::vector<LabelImage> both = std::exchange(joined_, {});
+  const std::vector<ObjectMap> objects = std::exchange(objects_, {});
+  if (map_.counts.all() < kCompleteShare * area_) return;
+  for (std::size_t side = 0; side < both.size(); ++side) {
+    const MapRegions regions = objects.empty() ? connected_regions(both[side], kLeastRegionArea)
+                                               : measure_shapes(objects[side], both[side]);
+    auto& sizes = side == 0 ? map_.labelled_sizes : map_.mapped_sizes;
     for (std::size_t c = 0; c < map_.counts.classes(); ++c)
       sizes.emplace_back(regions, c, map_.counts.all());
   }
@@ -95,8 +142,7 @@ void ImageTest::move_to(PixelTest& test, std::optional<double> coverage,
                         std::optional<std::uint32_t> fold) {
   if (map_.counts.all() == 0) return;
   map_.coverage = coverage.value_or(map_.counts.all() / area_);
-  if (!mistaken_.pixels.empty())
-    test.mistaken.emplace_back(map_.counts.accuracy(), std::move(mistaken_));
+  if (!mistaken_.pixels.empty()) test.mistaken.emplace_back(map_.score(), std::move(mistaken_));
   test.trial.names.push_back(std::move(name_));
   test.trial.groups.push_back(group_);
   test.trial.maps.push_back(std::move(map_));
@@ -124,9 +170,9 @@ void ImageTests::complete(std::uint32_t source) {
   for (ImageTest& test : tests) test.measure_regions();
   if (tests.front().counts().all() == 0) return;
   const auto range_of = [](std::span<ImageTest> some) {
-    const auto accuracy = [](const ImageTest& one) { return one.counts().accuracy(); };
-    const auto [least, most] = std::ranges::minmax_element(some, {}, accuracy);
-    return std::pair(accuracy(*least), accuracy(*most));
+    const auto score = [](const ImageTest& one) { return one.map().score(); };
+    const auto [least, most] = std::ranges::minmax_element(some, {}, score);
+    return std::pair(score(*least), score(*most));
   };
   const std::lock_guard lock(mutex_);
   worst_.push_back(tests);
@@ -160,6 +206,10 @@ VerdictWarning warning_of_sample(double share, bool more_time_helps) {
                          " other images with fragtrain eval."};
 }
 
+VerdictWarning warning_of_one_group() {
+  return {"one_group", "All images are one group, so the maps of other specimens may be worse."};
+}
+
 PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images, int views) {
   const std::vector<std::string>& classes = classifier.card.classes;
   const std::vector<std::uint32_t>& sources = images.sources();
@@ -175,10 +225,17 @@ PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images,
       const Box box = map.box_of(tile);
       tests.of(source).front().add(*picture.pixels, box, labels.part(box), map.part(box));
     }
+    if (made.depths) {
+      const Separation how =
+          separation_for(classifier.card, separated_by(classifier.card), &*made.depths);
+      tests.of(source).front().add_objects(*picture.pixels, images.objects_of(source, labels),
+                                           separate_objects(map, how).objects);
+    }
     tests.complete(source);
   });
   PixelTest test = std::move(tests).joined(
       [](std::uint32_t, auto own, PixelTest& all) { own.front().move_to(all); });
+  test.set_target(classifier.card.target);
   test.trial.guessed_shares = classifier.shares;
   test.trial.is_foreign = is_foreign_batch(unfamiliar, sources.size());
   test.verdict = judge(test.trial);

@@ -21,11 +21,12 @@ namespace frag::trainer {
 
 struct PixelTest {
   PixelTest(std::vector<std::string> classes, const LabelledImages& images);
+  void set_target(Target target);
 
   Trial trial;
   Verdict verdict{};
   std::vector<MapExample> examples{};
-  std::vector<std::pair<double, MapExample>> mistaken{};  // with the accuracies of their images
+  std::vector<std::pair<double, MapExample>> mistaken{};  // with the scores of their images
 };
 
 // Collects one image's windows.
@@ -39,8 +40,11 @@ class ImageTest {
   void add(const DecodedSource& pixels, const Box& box, const Image& labels,
            const Image& predicted);
 
-  // After the last window. Regions go on from one window into the next.
+  // These two come after the last window. Regions go on from one window into the next. Objects that
+  // lie mostly outside the labelled pixels of the windows do not count.
+  void add_objects(const DecodedSource& pixels, ObjectMap labelled, ObjectMap found);
   void measure_regions();
+  const TestedMap& map() const { return map_; }
   const PixelCounts& counts() const { return map_.counts; }
   void forget_mistakes() { mistaken_ = {}; }
   // Nothing, if it has no labelled pixel. `coverage` as in TestedMap; default: that of its
@@ -59,7 +63,7 @@ class ImageTest {
   MapExample example_, mistaken_;
   // Until then: the labels and the map, with the tiles that they have so far.
   std::vector<LabelImage> joined_;
-  std::vector<bool> is_joined_;
+  std::vector<ObjectMap> objects_;  // the same two, if it has any
 };
 
 // The tests of several images. Only the worst so far keep the windows with their mistakes.
@@ -84,8 +88,12 @@ class ImageTests {
   std::vector<std::span<ImageTest>> worst_;
 };
 
+// Those that lie mostly on labelled pixels.
+ObjectMap objects_within(ObjectMap objects, const LabelImage& labels);
+
 // Only that share of the labelled windows was tested.
 VerdictWarning warning_of_sample(double share, bool more_time_helps);
+VerdictWarning warning_of_one_group();
 
 // Maps all of these images, as `predict` does. The verdict warns of those that training has seen.
 PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images, int views = 1);

@@ -182,6 +182,16 @@ inline constexpr double kShareBeforeTest = 0.55, kRateAfterTest = 0.7;
 inline constexpr double kShareOfWarmStart = 0.4;
 // The pixels of its input that test it, and those that describe its training images.
 inline constexpr double kMostTestedPixels = 50e6, kMostDescribedPixels = 12e6;
+
+// A network of objects has no model before it, and trains for about 2,000 steps by default.
+inline constexpr double kUsualSecondsOfObjects = 500;
+// It sees typical objects at least this wide, and shrinks images by at most that factor.
+inline constexpr double kPixelsAcrossObject = 16;
+inline constexpr std::int64_t kMostShrinkOfObjects = 8;
+// It drops objects that are smaller than this share of the labelled ones.
+inline constexpr double kShareOfSmallObjects = 0.01;
+// Other thresholds than the usual ones must raise the average precision by this much.
+inline constexpr double kPrecisionToChange = 0.003;
 // To learn how changed images look, from a sample of limited size.
 inline constexpr double kSecondsOfChanges = 15;
 

@@ -90,7 +90,9 @@ DataRequest with_proposals(DataRequest request, const fs::path& images, Prepared
                        fs::is_directory(request.places.front())};
   std::vector<KeyText> others = request.keys;
   scope.labels.stated = take_open_keys(request.recipe, others, request.masks);
-  if (request.surveys_pixels) scope.pixels = {.blends_dyes = request.blends_dyes};
+  if (request.surveys_pixels)
+    scope.pixels = {.blends_dyes = request.blends_dyes,
+                    .stretches = task_of(request.target).has_depths};
   const AskedRecipe asked(request.recipe, std::move(others));
   FolderSurvey survey = survey_folder(images, asked, scope);
   const LabelScope given{.stated = request.keys};
@@ -315,6 +317,9 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   tell_notes(given.notes());
   DataRequest request = asked;
   tell_notes(settle_labels(request.keys, request.recipe, given));
+  if (task_of(request.target).has_depths &&
+      std::ranges::count(request.keys, "objects", &KeyText::first) == 0)
+    request.keys.emplace_back("objects", "true");
   if (given.is_unpacked() && !request.recipe.empty())
     given.enter_top_folder(labels_text(AskedRecipe(request.recipe, {}).provisional().labels));
   request = with_proposals(std::move(request), images, data);

@@ -85,8 +85,9 @@ struct TaskKind {
   // Whether its network would take more dyes than an encoder does.
   bool (*takes_all_dyes)(const AutoRequest& request, const std::optional<Pretrained>& named);
   std::unique_ptr<LearningTask> (*make)(const Prepared& prepared);
-  const char* second_stage;  // as "A network is trained"
-  const char* unfinished;    // what the report of the first model says of that stage
+  // Both are null if it has no first model.
+  const char* second_stage = nullptr;  // as "A network is trained"
+  const char* unfinished = nullptr;    // what the report of the first model says of that stage
 };
 
 }  // namespace frag::trainer

@@ -107,6 +107,23 @@ struct MapRatings {
   std::optional<LearnedOn> learned_on{};
 };
 
+// How a number that is measured on the found objects differs from that of the labelled ones, as a
+// share of the latter.
+struct ObjectError {
+  double of_all = 0;           // with the objects of all images together
+  double in_median_image = 0;  // without its sign
+};
+
+// What the objects of at least one image have shown.
+struct ObjectRatings {
+  Rating precision{};  // the mean of the images that have any, labelled or found
+  double pooled_precision = 0;
+  std::size_t labelled = 0, found = 0;
+  decltype(ObjectCounts::fates) fates{};
+  std::size_t right_class = 0;
+  ObjectError count{}, median_diameter{};
+};
+
 struct Grade {
   const char* name;  // "good", "doubtful", "weak", "chance" or "unknown"
   const char* sentence;
@@ -120,11 +137,12 @@ struct Verdict {
   std::size_t items = 0, groups = 0;
   std::vector<ClassVerdict> classes;  // as in the trial
   bool cross_validated = false;
-  double chance = 0;                 // the score of guessing
-  std::optional<MapRatings> maps;    // takes the place of `accuracy` if the target is the pixel
-  std::optional<Estimate> accuracy;  // absent if it cannot be estimated
-  std::optional<Estimate> baseline;  // from brightness and colour alone
-  std::optional<double> roc_auc;     // the mean over the classes that have one
+  double chance = 0;                     // the score of guessing
+  std::optional<MapRatings> maps;        // takes the place of `accuracy` if the task has maps
+  std::optional<ObjectRatings> objects;  // besides those; absent if no object is labelled
+  std::optional<Estimate> accuracy;      // absent if it cannot be estimated
+  std::optional<Estimate> baseline;      // from brightness and colour alone
+  std::optional<double> roc_auc;         // the mean over the classes that have one
   bool no_better_than_chance = false;
   MoreImages more_images = MoreImages::not_measured;
   std::optional<double> accuracy_with_half;

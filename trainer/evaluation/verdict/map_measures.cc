@@ -3,19 +3,16 @@
 
 #include <algorithm>
 #include <cmath>
-#include <functional>
 #include <numeric>
 #include <set>
 
 #include "libfrag/base/text.h"
-#include "trainer/evaluation/metrics/shares.h"
-#include "trainer/evaluation/metrics/spread.h"
+#include "trainer/evaluation/verdict/map_ratings.h"
 #include "trainer/evaluation/verdict/wording.h"
 
 namespace frag::trainer::of_pixels {
 namespace {
 
-constexpr std::uint64_t kPixelSeed = 1;
 // The share of a class fails if it is off by both, on average.
 constexpr double kMostClassError = 0.001, kMostRelativeError = 0.25;
 constexpr double kMostShareError = 0.01;  // below it, a constant guess may win
@@ -27,62 +24,6 @@ double mean_share_error(const PixelCounts& counts, std::span<const double> share
   return sum / static_cast<double>(shares.size());
 }
 
-// Measures of the maps at these places of a trial, which may repeat.
-using MapStatistics =
-    std::function<std::vector<double>(const Trial&, std::span<const std::uint32_t>)>;
-using MapFilter = std::function<bool(const TestedMap&)>;
-
-// How far one group's measures lie from those of all.
-struct GroupSpread {
-  GroupSpread(const Trial& trial, const MapFilter& counts, const MapStatistics& statistics) {
-    std::vector<std::uint32_t> places, of_places;
-    for (std::uint32_t i = 0; i < trial.size(); ++i) {
-      if (!counts(trial.maps[i])) continue;
-      places.push_back(i);
-      of_places.push_back(trial.groups.empty() ? i : trial.groups[i]);
-    }
-    groups = std::set(of_places.begin(), of_places.end()).size();
-    values = statistics(trial, places);
-    reach = bootstrap_intervals(of_places, kPixelSeed, [&](std::span<const std::uint32_t> drawn) {
-      return statistics(trial, rows_at(places, 1, {drawn.begin(), drawn.end()}));
-    });
-    reach.resize(groups < 2 ? 0 : values.size());
-    // The bootstrap's variance is too small by (n - 1) / n, and that of one group is n times as
-    // large.
-    const double root =
-        static_cast<double>(groups) / std::sqrt(std::max(1.0, static_cast<double>(groups) - 1));
-    for (std::size_t i = 0; i < reach.size(); ++i) {
-      reach[i] = {std::max(0.0, values[i] - reach[i].low) * root / kNormalQuantile,
-                  std::max(0.0, reach[i].high - values[i]) * root / kNormalQuantile};
-    }
-    reach.resize(values.size());
-  }
-
-  std::size_t groups = 0;
-  std::vector<double> values;
-  std::vector<Interval> reach;  // a standard deviation downwards, and one upwards
-};
-
-// The bootstrap over groups, widened for their small number by Student's t (Hesterberg 2015).
-std::vector<Rating> ratings(const Trial& trial, const MapFilter& counts,
-                            const MapStatistics& statistics) {
-  const GroupSpread own(trial, counts, statistics);
-  const bool has_more = trial.more_groups && std::ranges::any_of(trial.more_groups->maps, counts);
-  const GroupSpread more = has_more ? GroupSpread(*trial.more_groups, counts, statistics) : own;
-  const std::size_t known = std::max(own.groups, more.groups);
-  std::vector<Rating> all(own.values.size());
-  for (std::size_t i = 0; i < all.size(); ++i) all[i].value = own.values[i];
-  if (known < kGroupsForEstimate) return all;
-  const double factor =
-      student_quantile(static_cast<double>(known - 1)) / std::sqrt(static_cast<double>(own.groups));
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    all[i].interval = {
-        std::max(0.0, all[i].value - factor * std::max(own.reach[i].low, more.reach[i].low)),
-        std::min(1.0, all[i].value + factor * std::max(own.reach[i].high, more.reach[i].high))};
-  }
-  return all;
-}
-
 PixelCounts counts_of_all(const Trial& trial) {
   PixelCounts all(trial.classes.size());
   for (const TestedMap& map : trial.maps) all.add(map.counts);
@@ -92,7 +33,7 @@ PixelCounts counts_of_all(const Trial& trial) {
 void measure_overlap(const Trial& trial, Verdict& verdict, MapRatings& maps) {
   const std::size_t classes = trial.classes.size();
   const PixelCounts all = counts_of_all(trial);
-  const std::vector<Rating> found = ratings(
+  const std::vector<Rating> found = rate_maps(
       trial, [](const TestedMap&) { return true; },
       [&](const Trial& of, std::span<const std::uint32_t> places) {
         PixelCounts sum(classes);
@@ -156,7 +97,7 @@ void measure_shares(const Trial& trial, Verdict& verdict, MapRatings& maps) {
     if (!guess.empty()) of_guess.push_back(mean_share_error(counts, guess));
   }
   if (maps.complete == 0) return;
-  maps.share_error = ratings(trial, &TestedMap::is_complete, [](const Trial& of, auto places) {
+  maps.share_error = rate_maps(trial, &TestedMap::is_complete, [](const Trial& of, auto places) {
                        return std::vector{share_error_of(of, places)};
                      }).front();
   if (!of_guess.empty()) maps.guess_error = std::reduce(of_guess.begin(), of_guess.end()) / count;

@@ -24,6 +24,8 @@ std::vector<std::vector<std::string>> size_rows(const Verdict& verdict);
 inline constexpr const char* kCaptionOfSizes =
     "How the number and the sizes of regions in the maps differ from the masks";
 
+std::string sentence_on_learning(const LearnedOn& more);
+
 std::vector<std::string> sentences(const Verdict& verdict);
 std::vector<std::string> short_sentences(const Verdict& verdict);
 std::vector<std::string> details(const Verdict& verdict);

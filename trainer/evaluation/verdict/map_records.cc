@@ -4,31 +4,9 @@
 #include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/text.h"
 #include "trainer/evaluation/verdict/map_measures.h"
+#include "trainer/evaluation/verdict/map_ratings.h"
 
 namespace frag::trainer::of_pixels {
-namespace {
-
-void put_rating(Json& json, const std::string& key, const std::optional<Rating>& rating) {
-  json[key] = rating ? Json(rating->value) : Json();
-  json[key + "_interval"] =
-      rating && rating->interval ? Json{rating->interval->low, rating->interval->high} : Json();
-}
-
-std::optional<double> number_at(const Json& json, const std::string& key, const std::string& what) {
-  if (json_get<Json>(json, key.c_str(), what).is_null()) return std::nullopt;
-  return json_get<double>(json, key.c_str(), what);
-}
-
-std::optional<Rating> rating_at(const Json& json, const std::string& key, const std::string& what) {
-  const std::optional<double> value = number_at(json, key, what);
-  if (!value) return std::nullopt;
-  const std::string of_interval = key + "_interval";
-  if (json.value(of_interval, Json()).is_null()) return Rating{*value};
-  const auto [low, high] = json_get<std::pair<double, double>>(json, of_interval.c_str(), what);
-  return Rating{*value, Interval{low, high}};
-}
-
-}  // namespace
 
 Json keys(const Verdict& verdict) {
   const MapRatings maps = verdict.maps.value_or(MapRatings());

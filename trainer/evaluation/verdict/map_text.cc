@@ -8,6 +8,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "trainer/evaluation/verdict/map_measures.h"
+#include "trainer/evaluation/verdict/map_ratings.h"
 #include "trainer/evaluation/verdict/wording.h"
 
 namespace frag::trainer::of_pixels {
@@ -15,11 +16,6 @@ namespace {
 
 std::string in_points(double share) {
   return format_fixed(100 * share, share < 0.01 ? 2 : 1);
-}
-
-// With the decimals of the IoU itself, which would else seem to lie outside a narrow interval.
-std::string overlap_range(const Interval& interval) {
-  return format_fixed(interval.low, 3) + " to " + format_fixed(interval.high, 3);
 }
 
 std::string sentence_on_shares(const MapRatings& maps, std::size_t images) {
@@ -81,6 +77,16 @@ std::string omitted_text(const Verdict& verdict) {
   return (names.size() == 1 ? "the class " : "the classes ") + one_line(join(names, ", "), 200);
 }
 
+std::string sentence_on_learning(const LearnedOn& more) {
+  return "The tested network had learned from " + count_of(more.tested_fragments, "fragment") +
+         " of " +
+         (more.tested_images == 1 ? "one other image"
+                                  : "the other " + count_of(more.tested_images, "image")) +
+         ". The delivered one went on to " + format_count(more.fragments) + " fragments of all " +
+         format_count(more.images) +
+         ", so it is usually a little better, but it could not be tested again.";
+}
+
 std::vector<std::string> sentences(const Verdict& verdict) {
   if (!verdict.maps) {
     return {"One image cannot test a classifier, so its maps and area fractions are untested.",
@@ -112,14 +118,7 @@ std::vector<std::string> sentences(const Verdict& verdict) {
           count_of(verdict.groups, "group") +
           (verdict.cross_validated ? ", each by a classifier that had not learned from it." : ".")};
   if (const std::optional<LearnedOn>& more = maps.learned_on) {
-    all.push_back("The tested network had learned from " +
-                  count_of(more->tested_fragments, "fragment") + " of " +
-                  (more->tested_images == 1
-                       ? "one other image"
-                       : "the other " + count_of(more->tested_images, "image")) +
-                  ". The delivered one went on to " + format_count(more->fragments) +
-                  " fragments of all " + format_count(more->images) +
-                  ", so it is usually a little better, but it could not be tested again.");
+    all.push_back(sentence_on_learning(*more));
     if (more->images_by_classifier > 0)
       all.push_back("For " + count_of(more->images_by_classifier, "image") +
                     ", the figures are those of a simpler classifier, which did better on the "

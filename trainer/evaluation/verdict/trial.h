@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "trainer/data/settings/target.h"
+#include "trainer/evaluation/metrics/object_counts.h"
 #include "trainer/evaluation/metrics/pixel_counts.h"
 #include "trainer/evaluation/metrics/region_sizes.h"
 
@@ -37,9 +38,12 @@ struct TestedMap {
   double coverage = 1;  // the share of all its pixels that have a label
   // By class; empty unless its labels are complete.
   std::vector<RegionSizes> labelled_sizes{}, mapped_sizes{};
+  ObjectCounts objects{};  // if the target is the object
 
   // Whether its labels cover enough of it to tell area fractions.
   bool is_complete() const { return coverage >= kCompleteShare; }
+  // From 0 to 1, to find the worst images.
+  double score() const { return objects.empty() ? counts.accuracy() : objects.precision(); }
 };
 
 // The delivered network of pixels went on to learn after its test, also from the tested images.
@@ -51,7 +55,7 @@ struct LearnedOn {
 };
 
 // Each vector below `classes` has one entry or row per item, or is empty if it is unknown. If the
-// target is the pixel, the items are images, and `maps` takes the place of `truth` and the
+// task has maps, the items are images, and `maps` takes the place of `truth` and the
 // probabilities.
 struct Trial {
   Target target = Target::item;

@@ -7,6 +7,7 @@
 #include "trainer/evaluation/metrics/members.h"
 #include "trainer/evaluation/verdict/item_measures.h"
 #include "trainer/evaluation/verdict/map_measures.h"
+#include "trainer/evaluation/verdict/object_measures.h"
 #include "trainer/evaluation/verdict/wording.h"
 
 namespace frag::trainer {
@@ -91,6 +92,7 @@ Json warning_json(const VerdictWarning& warning) {
 }  // namespace
 
 const TaskMeasures& measures_of(Target target) {
+  if (target == Target::object) return of_objects::kMeasures;
   return target == Target::pixel ? of_pixels::kMeasures : of_items::kMeasures;
 }
 

@@ -27,12 +27,15 @@ double MapScale::seconds_to_map(double pixels) const {
   return pixels / static_cast<double>(shrink * shrink) * kSecondsOfMappedPixel;
 }
 
-MapScale scale_for(const LabelledArea& area) {
+MapScale scale_within(std::int64_t shrink, std::int64_t edge) {
   constexpr std::int64_t kStride = models::kUnetStride;
+  shrink = std::max<std::int64_t>(1, std::min(shrink, edge / kInputOfMaps));
+  return {shrink, std::clamp(edge / shrink / kStride * kStride, 2 * kStride, kInputOfMaps)};
+}
+
+MapScale scale_for(const LabelledArea& area) {
   const auto by_regions = static_cast<std::int64_t>(area.thinnest / kPixelsAcrossRegion);
-  const std::int64_t shrink = std::clamp<std::int64_t>(
-      std::min(by_regions, area.edge / kInputOfMaps), 1, area.is_reduced ? 1 : kMostShrinkOfMaps);
-  return {shrink, std::clamp(area.edge / shrink / kStride * kStride, 2 * kStride, kInputOfMaps)};
+  return scale_within(std::min(by_regions, area.is_reduced ? 1 : kMostShrinkOfMaps), area.edge);
 }
 
 double steps_for(const LabelledArea& area, const MapScale& scale, double seconds) {
@@ -62,12 +65,12 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
   const RoundPlan round = plan_round({.steps = nodes == 1 ? kStepsAlone : kStepsTogether,
                                       .all_steps = own_steps,
                                       .seconds_of_step = job.scale.seconds_of_steps(share_of_batch),
-                                      .weights = parameter_count(models::kUnet, 3, 2)},
+                                      .weights = parameter_count(job.model, 3, 2)},
                                      job.workforce);
   const double rounds = std::ceil(own_steps / round.steps);
   // Muon needs half of AdamW's steps. The short rounds of several nodes are made for AdamW.
   const double rate = (nodes == 1 ? 0.02 : 1e-3) * job.share_of_rate;
-  Json keys{{"name", name}, {"model", models::kUnet}};
+  Json keys{{"name", name}, {"model", job.model}};
   if (!job.from.empty()) keys["from"] = job.from;
   keys.update({{"input", job.scale.input},
                {"nodes", nodes},
@@ -80,6 +83,7 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
   // A few boxes show neither the borders of a class nor how its staining varies.
   local["augment"] = std::string(job.keeps_levels ? models::kUnetAugment : kWideAugment) +
                      (job.pastes ? ",stain" : "");
+  if (!job.augment.empty()) local["augment"] = job.augment;
   if (job.pastes) local["cutmix"] = 1;
   return job_text(
              keys, local,

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "trainer/auto/plan/link_plan.h"
+#include "trainer/nn/models/unet_shape.h"
 
 namespace frag::trainer {
 
@@ -30,6 +31,8 @@ struct MapScale {
   double seconds_to_map(double pixels) const;
 };
 
+// With at most that factor, for images whose shorter edge is usually that long.
+MapScale scale_within(std::int64_t shrink, std::int64_t edge);
 MapScale scale_for(const LabelledArea& area);
 
 // The steps before and after the test together, if they may take that many seconds.
@@ -47,6 +50,8 @@ struct MapJob {
   std::uint64_t seed = 1;
   bool pastes = false;        // parts of fragments into each other, which makes borders
   bool keeps_levels = false;  // they tell the classes apart, so they vary only a little
+  const char* model = models::kUnet;
+  std::string augment = {};  // empty: it follows from the two above
 };
 
 // The content of a job file without mirrors.

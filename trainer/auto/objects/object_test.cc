@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/auto/objects/object_test.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include "trainer/auto/pixels/network/mapped_windows.h"
+#include "trainer/auto/plan/rules.h"
+#include "trainer/model/objects/separation.h"
+#include "trainer/model/pixels/planes.h"
+
+namespace frag::trainer {
+namespace {
+
+// The windows of one image, as the network has mapped them.
+class MappedObjects {
+ public:
+  MappedObjects(const ModelCard& card, const LabelledImages& images, const Picture& picture,
+                const std::vector<MappedTile>& tiles)
+      : card_(card),
+        truth_(images.labels_of(picture.source.value(), extent_of(*picture.pixels), card.classes)),
+        classes_(LabelImage::filled(truth_.image.width, truth_.image.height, kUnlabelled)),
+        labels_(classes_),
+        depths_(LabelImage::filled(truth_.image.width, truth_.image.height, 0)) {
+    for (const MappedTile& tile : tiles) {
+      classes_.set(tile.number, tile.classes);
+      depths_.set(tile.number, tile.depths);
+      labels_.set(tile.number, truth_.part(labels_.box_of(tile.number)));
+    }
+    labelled_ = objects_within(images.objects_of(*picture.source, truth_), labels_);
+  }
+
+  // Absent without any object.
+  std::optional<double> precision(const ObjectThresholds& thresholds) const {
+    const ObjectCounts counts =
+        match_objects(labelled_, objects_within(found(thresholds), labels_)).counts;
+    return counts.empty() ? std::nullopt : std::optional(counts.precision());
+  }
+
+  void add_to(ImageTest& test, const Picture& picture, const std::vector<MappedTile>& tiles,
+              const ObjectThresholds& thresholds) const {
+    for (const MappedTile& tile : tiles) {
+      const Box box = labels_.box_of(tile.number);
+      test.add(*picture.pixels, box, labels_.part(box), tile.classes);
+    }
+    test.add_objects(*picture.pixels, labelled_, found(thresholds));
+  }
+
+ private:
+  ObjectMap found(const ObjectThresholds& thresholds) const {
+    return separate_objects(classes_, {classes_of_objects(card_), &depths_, thresholds.least_depth,
+                                       thresholds.prominence, thresholds.least_area})
+        .objects;
+  }
+
+  const ModelCard& card_;
+  const PixelLabels truth_;
+  LabelImage classes_, labels_, depths_;
+  ObjectMap labelled_;
+};
+
+// The usual ones come first.
+std::vector<ObjectThresholds> candidates_around(const ObjectThresholds& usual) {
+  std::vector all{usual};
+  for (const double depth : {0.2, 0.4, 0.55, 0.7}) {
+    for (const double prominence : {0.04, 0.08, 0.15, 0.25}) {
+      const ObjectThresholds one{depth, prominence, usual.least_area};
+      if (one != usual) all.push_back(one);
+    }
+  }
+  return all;
+}
+
+// By source, for each candidate.
+using Precisions = std::map<std::uint32_t, std::vector<std::optional<double>>>;
+
+std::size_t best_candidate(const Precisions& all,
+                           const std::function<bool(std::uint32_t)>& counts) {
+  std::vector<double> gains(all.begin()->second.size());
+  double images = 0;
+  for (const auto& [source, own] : all) {
+    if (!counts(source)) continue;
+    ++images;
+    for (std::size_t i = 0; i < gains.size(); ++i)
+      gains[i] += own[i].value_or(1) - own[0].value_or(1);
+  }
+  const auto best = std::ranges::max_element(gains);
+  return *best > kPrecisionToChange * images ? static_cast<std::size_t>(best - gains.begin()) : 0;
+}
+
+}  // namespace
+
+TestedObjects test_objects(Network& network, const LabelledImages& images,
+                           const std::vector<Window>& windows) {
+  const ModelCard& card = network.card();
+  const std::vector<ObjectThresholds> candidates = candidates_around(card.objects);
+  const std::vector<std::uint32_t> sources = sources_of(windows);
+  Precisions precisions;
+  for (const std::uint32_t source : sources) precisions[source];
+  map_windows(network, images, windows, {}, "choose",
+              [&](const Picture& picture, const auto& tiles) {
+                const MappedObjects mapped(card, images, picture, tiles);
+                for (const ObjectThresholds& one : candidates)
+                  precisions.at(picture.source.value()).push_back(mapped.precision(one));
+              });
+  const std::vector<std::uint32_t>& groups = images.data().groups;
+  ImageTests tests(images, sources, card.classes);
+  map_windows(
+      network, images, windows, {}, "judge", [&](const Picture& picture, const auto& tiles) {
+        const std::uint32_t source = picture.source.value();
+        const std::size_t fair = best_candidate(
+            precisions, [&](std::uint32_t other) { return groups[other] != groups[source]; });
+        MappedObjects(card, images, picture, tiles)
+            .add_to(tests.of(source).front(), picture, tiles, candidates[fair]);
+        tests.complete(source);
+      });
+  TestedObjects made{candidates[best_candidate(precisions, [](std::uint32_t) { return true; })],
+                     std::move(tests).joined([&](std::uint32_t source, auto own, PixelTest& all) {
+                       own.front().move_to(all, images.coverage_of(source));
+                     })};
+  made.test.set_target(card.target);
+  return made;
+}
+
+}  // namespace frag::trainer

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// How the objects that a model has found in one image compare with the labelled ones
+// (docs/reference/objects.md). Values and pure functions.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <vector>
+
+namespace frag {
+class ObjectMap;
+}
+
+namespace frag::trainer {
+
+enum class ObjectFate : std::uint8_t {
+  matched,   // a labelled and a found object have an IoU above 0.5
+  missed,    // a labelled object to which none of the others applies
+  merged,    // a found object has most of the pixels of several labelled ones
+  split,     // a labelled object has most of the pixels of several found ones
+  invented,  // a found object to which none of the others applies
+};
+inline constexpr std::array kFates{"matched", "missed", "merged", "split", "invented"};
+
+struct ObjectCounts {
+  // Those of labelled objects, except for the invented ones.
+  std::array<std::size_t, kFates.size()> fates{};
+  std::size_t right_class = 0;  // of the matched ones
+  // The equivalent diameter of each object, in pixels.
+  std::vector<float> labelled{}, found{};
+
+  std::size_t of(ObjectFate fate) const { return fates[static_cast<std::size_t>(fate)]; }
+  bool empty() const { return labelled.empty() && found.empty(); }
+  // TP / (TP + FP + FN), which the field calls average precision; 1 without any object.
+  double precision() const;
+  void add(const ObjectCounts& more);
+};
+
+struct ObjectMatch {
+  ObjectCounts counts;
+  std::vector<ObjectFate> of_labelled, of_found;  // in the order of their objects
+};
+
+// Both have the same size.
+ObjectMatch match_objects(const ObjectMap& labelled, const ObjectMap& found);
+
+}  // namespace frag::trainer
