@@ -19,6 +19,7 @@ from .events import Event
 from .features import Features, embed
 from .job import Job, Round, submit
 from .loader import Loader
+from .measuring import measure
 from .model import Model
 from .operations import (
     Check, Cut, Leak, Plan, Prediction, Warned, check, cut, plan, predict, split, undo_split,
@@ -33,5 +34,5 @@ __all__ = [
     "Auto", "Check", "Choice", "Cut", "Dataset", "Error", "Event", "Features", "Job", "Leak",
     "Loader", "Model", "Plan", "Prediction", "Result", "Results", "Round", "Score", "Study",
     "TaskLoader", "UNLABELLED", "Verdict", "Warned", "Worker", "auto", "check", "cut", "embed",
-    "plan", "predict", "split", "study", "submit", "undo_split",
+    "measure", "plan", "predict", "split", "study", "submit", "undo_split",
 ]

@@ -19,7 +19,7 @@ from .errors import Error
 from .events import Event, Listener, Printer, text_of
 
 _SECONDS_TO_END = 10  # meanwhile, it keeps what it has computed
-_REPEATED = ("author", "leave-out")  # once for each item of a list
+_REPEATED = ("author", "leave-out", "separate")  # once for each item of a list
 
 
 def text(value: object) -> str:

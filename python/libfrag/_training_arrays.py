@@ -39,6 +39,7 @@ class LabelledArrays:
     channel_axis: int | None
     value_range: tuple[float, float] | None
     pixel_size: float | None
+    of_objects: bool = False  # the masks number single objects
 
     def __post_init__(self) -> None:
         if isinstance(self.labels, Iterator):  # they are read more than once
@@ -65,6 +66,8 @@ class LabelledArrays:
 
     def for_model(self, values: Mapping[str, Value]) -> LabelledArrays:
         """The same with the names of a model's classes, which have these values."""
+        if self.of_objects:
+            return self  # the test says if the model has other classes
         labels, named = self._labels(), self
         strange: set[str] = set()
         if self.classes is None and _are_masks(labels):
@@ -113,6 +116,8 @@ class LabelledArrays:
         if has_masks:
             numbers = self._numbers_in_masks(labels, shapes)
             rule = {"from": "mask", "mask": "../masks/{name}", "values": numbers}
+            if self.of_objects:
+                rule["values"] = {"background": 0, "object": f"1-{_MOST_MASK_VALUE - 1}"}
             options |= {} if for_eval else {"per": "pixel"}
         else:
             numbers, texts = self._names(labels)
@@ -226,6 +231,11 @@ class LabelledArrays:
                 problem = f"mask {i} has the shape {mask.shape} and the type {mask.dtype}"
                 raise Error(f"{problem}; give whole numbers in the shape {shape}", "usage")
             found.update(map(int, np.unique(mask)))
+        if self.of_objects:
+            if self.classes is not None or max(found) >= _MOST_MASK_VALUE:
+                problem = "masks of objects have the numbers 1 to 65534, and 0 for the background"
+                raise Error(f"{problem}; they take no classes", "usage")
+            return {"background": 0, "object": 1}
         values = {str(value): value for value in sorted(found) if value >= 0}
         self._refuse_ambiguous(set(values), "values of the masks", "classes as a dict")
         numbers = self._numbers() or values

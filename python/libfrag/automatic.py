@@ -96,7 +96,8 @@ def auto(
     given: dict[str, object] = {"output": model, "minutes": minutes, "from": encoder, "seed": seed}
     given |= options
     listed, axis = listed_images(images, channel_axis)
-    labelled = LabelledArrays(listed, labels, groups, classes, axis, value_range, pixel_size)
+    reading = axis, value_range, pixel_size, options.get("per") == "object"
+    labelled = LabelledArrays(listed, labels, groups, classes, *reading)
     values = {}
     with contextlib.ExitStack() as stack:
         if labelled.are_listed():

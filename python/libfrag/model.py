@@ -93,7 +93,7 @@ class Model:
         self.classes: list[str] = about["classes"]
         # The classes as auto() got them in `labels`, such as numbers; otherwise their names.
         self.class_values: list[Value] = _class_values.load(self.path, self.classes)
-        self.unit: str = about["unit"]  # what gets a class: "image", "group" or "pixel"
+        self.unit: str = about["unit"]  # what gets a class: image, group, pixel or object
         self.device: str = about["device"]
         # Of its own test; None if the weights carry none.
         self.verdict = Verdict.of(about["verdict"], self.classes) if about["verdict"] else None
@@ -160,7 +160,8 @@ class Model:
             crop={"bottom": 64} or contrast="stretch". With output="table.csv", the same call
             resumes after a stop. invitation="anna.json" shares the work with a grid. part="1/8"
             computes one part and returns no result; the same call without it joins the parts.
-            result="folder" keeps what libfrag.study() needs.
+            result="folder" keeps what libfrag.study() needs. objects="cells.csv" writes a row for
+            each object, and separate="cell" splits those of a classifier of pixels by their shape.
         """
         is_single = is_array(images) and not batch and len(getattr(images, "shape", ())) != 4
         given, channel_axis = listed_images([images] if is_single else images, channel_axis)
@@ -181,7 +182,7 @@ class Model:
             groups = names
         request = {
             "arrays": _describe(arrays, names, groups),
-            "maps": bool(arrays and self.unit == "pixel" if maps is None else maps),
+            "maps": bool(arrays and self.unit in {"pixel", "object"} if maps is None else maps),
             "probability_maps": bool(probability_maps),
             "features": bool(features),
             "thumbnails": SHOWN_IMAGES if in_notebook() else 0,
@@ -217,7 +218,8 @@ class Model:
         options: the others of `fragtrain eval`, such as split="val".
         """
         places, axis = listed_images(images, channel_axis)
-        labelled = LabelledArrays(places, labels, groups, classes, axis, value_range, pixel_size)
+        of_arrays = axis, value_range, pixel_size, self.unit == "object"
+        labelled = LabelledArrays(places, labels, groups, classes, *of_arrays)
         if labelled.are_listed():
             labelled = labelled.for_model(dict(zip(self.classes, self.class_values, strict=True)))
             with tempfile.TemporaryDirectory() as temporary:
@@ -313,7 +315,7 @@ class Model:
         )
 
     def _result(self, one: Mapping[str, Any]) -> Result:
-        features, labels, planes, thumbnail = one["parts"]
+        features, labels, planes, thumbnail, *objects = one["parts"]
         size = one["height"], one["width"]
         return Result(
             name=one["name"],
@@ -333,6 +335,8 @@ class Model:
             colours=self._colours,
             doubt=one.get("doubt", 0.0),
             class_values=self.class_values,
+            counts=np.array(one["counts"], np.int64) if one.get("counts") else None,
+            objects=np.frombuffer(objects[0], np.int32).reshape(size) if objects else None,
         )
 
 

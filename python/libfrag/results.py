@@ -96,6 +96,9 @@ class Result:
     # unfamiliar. It is 0 with pixels.
     doubt: float = 0.0
     class_values: Sequence[Value] = ()  # those of the Model
+    # If objects are separated: their number in each class, and a map of their numbers, or 0.
+    counts: npt.NDArray[np.int64] | None = None
+    objects: npt.NDArray[np.int32] | None = None
 
     @property
     def value(self) -> Value:
@@ -111,6 +114,7 @@ class Result:
     def __repr__(self) -> str:
         of_area = "" if self.fractions is None else f", fractions {self.fractions.round(3)}"
         numbers = f"probabilities {self.probabilities.round(3)}{of_area}"
+        numbers += "" if self.counts is None else f", {self.counts.sum()} objects"
         return f"<libfrag.Result {self.name!r}: {self.label!r}, {numbers}>"
 
     def _repr_html_(self) -> str:

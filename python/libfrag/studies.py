@@ -61,6 +61,8 @@ def study(
     axis: str | None = None,
     show_images: bool = False,
     unweighted: bool = False,
+    median: str | Sequence[str] = (),
+    above: Mapping[str, float] | None = None,
     on_event: Listener | None = None,
 ) -> Study:
     """Compares specimens and conditions, and writes tables, plots and a report into `output`.
@@ -68,6 +70,7 @@ def study(
     The keywords are the options of `fragtrain study`.
 
     results: folders that `model.predict(images, result="folder")` has written, with one model.
+    above: thresholds by column, as in {"ratio_ch1": 1.3}.
     on_event: gets the progress, notes and warnings instead of the terminal.
     """
     words = _fragtrain.options({
@@ -79,6 +82,7 @@ def study(
     repeated = {
         "exclude": exclude, "leave-out": leave_out, "factor": factor, "order": order,
         "rename": [f"{old}={new}" for old, new in (rename or {}).items()], "report": report,
+        "median": median, "above": [f"{name}={least}" for name, least in (above or {}).items()],
     }  # fmt: skip
     for option, names in repeated.items():
         words += [f"--{option}={name}" for name in ([names] if isinstance(names, str) else names)]

@@ -43,7 +43,8 @@ std::string key_of_outputs(const PredictOptions& given, const std::vector<std::s
       json_text({given.group, given.shares, given.thumbnails, given.fragments_table.empty(),
                  given.groups_table.empty(), given.map_folder.string(),
                  given.outline_folder.string(), given.map_form, given.outline_form, given.leave_out,
-                 given.result_folder.string()}));
+                 given.result_folder.string(), given.separate, given.objects_table.empty(),
+                 given.ring}));
 }
 
 // The same, however they are spelt.
@@ -67,8 +68,8 @@ std::vector<fs::path> partial_folders_in(const fs::path& folder) {
 fs::path folder_to_resume(const PredictOptions& options, const std::vector<std::string>& places) {
   std::vector<fs::path> all;
   std::error_code unknown;
-  for (fs::path table :
-       {options.table, options.fragments_table, options.groups_table, options.points_table}) {
+  for (fs::path table : {options.table, options.fragments_table, options.groups_table,
+                         options.points_table, options.objects_table}) {
     const fs::file_status status = fs::symlink_status(table, unknown);  // /dev/stdout is a link
     if (table.empty() || (fs::exists(status) && !fs::is_regular_file(status))) continue;
     all.push_back(table.extension() == ".csv" ? table.replace_extension(".partial")

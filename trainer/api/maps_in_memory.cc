@@ -125,14 +125,21 @@ void add_maps(Prediction& to, const Picture& picture, const PixelMap& pixels,
   const std::size_t planes = with_probabilities ? pixels.pixels.size() : 0;
   const Box all{0, 0, pixels.labels.width(), pixels.labels.height()};
   const Image labels = pixels.labels.part(all);
-  begin_maps(to, picture, planes)
-      .for_each_in(all, [&](std::size_t place, std::int64_t x, std::int64_t y) {
-        if (labels.row(y)[x] == kUnlabelled) return;
-        to.map[place] = labels.row(y)[x];
-        const auto own = static_cast<std::size_t>(y * all.width + x);
-        for (std::size_t c = 0; c < planes; ++c)
-          to.probability_map[place * planes + c] = pixels.probabilities[own * planes + c];
-      });
+  const MapGrid grid = begin_maps(to, picture, planes);
+  if (pixels.objects) {
+    const std::vector<std::uint32_t> numbers = pixels.objects->numbers_in(all);
+    to.object_map.resize(to.map.size());
+    grid.for_each_in(all, [&](std::size_t place, std::int64_t x, std::int64_t y) {
+      to.object_map[place] = static_cast<std::int32_t>(numbers[y * all.width + x]);
+    });
+  }
+  grid.for_each_in(all, [&](std::size_t place, std::int64_t x, std::int64_t y) {
+    if (labels.row(y)[x] == kUnlabelled) return;
+    to.map[place] = labels.row(y)[x];
+    const auto own = static_cast<std::size_t>(y * all.width + x);
+    for (std::size_t c = 0; c < planes; ++c)
+      to.probability_map[place * planes + c] = pixels.probabilities[own * planes + c];
+  });
 }
 
 std::string thumbnail_of(const Picture& picture) {
@@ -161,6 +168,9 @@ std::string thumbnail_of(const Picture& picture, const PicturePrediction& tiles,
 
 std::string thumbnail_of(const Picture& picture, const PixelMap& pixels, const ModelCard& card) {
   const Image seen = overview_for_page(picture);
+  if (pixels.objects)
+    return encode_png(with_outlines(seen, outlines_of(*pixels.objects, seen.width(), seen.height()),
+                                    class_colours(card)));
   return encode_png(
       with_classes(seen, pixels.labels.resized(seen.width(), seen.height()), class_colours(card)));
 }

@@ -9,14 +9,16 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/image_places.h"
+#include "libfrag/dataset/recipe/label_pattern.h"
 #include "libfrag/export/threads.h"
 #include "libfrag/report/table_output.h"
 #include "trainer/api/checked_call.h"
 #include "trainer/api/method.h"
 #include "trainer/api/portable_export.h"
+#include "trainer/api/predictions.h"
 #include "trainer/api/public_verdict.h"
 #include "trainer/fit/run_folder.h"
-#include "trainer/model/pixels/pixel_classifier.h"
+#include "trainer/model/objects/given_masks.h"
 #include "trainer/nn/compute.h"
 #include "trainer/report/figures.h"
 
@@ -159,6 +161,29 @@ Predictions Model::predict_pixels(std::span<const NamedPixels> images,
   return with_errors_of_libfrag([&] {
     return impl_->method->predict({{}, images, impl_->digest, impl_->methods_for(options)},
                                   options);
+  });
+}
+
+Predictions measure_masks(const std::vector<std::string>& places, const std::string& masks,
+                          const PredictOptions& options) {
+  return with_errors_of_libfrag([&] {
+    if (const std::string problem = pattern_problem(masks); !problem.empty())
+      throw Error(Errc::usage, spelled("--masks") + " " + problem);
+    if (!is_per_source(masks) && (places.size() != 1 || fs::is_directory(places.front())))
+      throw Error(Errc::usage, spelled("--masks") +
+                                   " must name a file for each image, as in 'masks/{stem}.png'");
+    if (!options.invitation.empty() || !options.part.empty() || options.probability_map ||
+        options.features || !options.separate.empty())
+      throw Error(
+          Errc::usage,
+          "given masks need no grid and no separation, and have no probabilities or features");
+    trainer::PixelClassifier stand_in = trainer::classifier_of_masks();
+    const std::string name = "masks", methods =
+                                          "The objects were those of numbered masks from another "
+                                          "program, which libfrag " FRAG_VERSION
+                                          " measured without testing them.";
+    return trainer::predict_pixels(name, stand_in, 0, {places, {}, name, {methods}, masks},
+                                   options);
   });
 }
 

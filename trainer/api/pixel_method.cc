@@ -87,10 +87,12 @@ class PixelMethod final : public Method {
     Network bare(own.card, own.network.value().numbers(), name());
     const std::string edge = std::to_string(card().input),
                       window = std::to_string(card().input * card().shrink);
-    return {options.form == "onnx" ? to_onnx({std::move(bare)}) : bare.torchscript(), edge + " px",
-            "It gives the logits of each pixel of a square of " + window + " px" +
-                (card().shrink > 1 ? ", which you shrink to " + edge + " px" : "") +
-                ". For whole images, export it as portable.\n"};
+    return {
+        options.form == "onnx" ? to_onnx({std::move(bare)}) : bare.torchscript(), edge + " px",
+        "It gives the logits of each pixel of a square of " + window + " px" +
+            (card().shrink > 1 ? ", which you shrink to " + edge + " px" : "") +
+            (task_of(card().target).has_depths ? ", and after the classes that of its depth" : "") +
+            ". For whole images, export it as portable.\n"};
   }
 
   // Its graph has nothing of the sources that could be forgotten.

@@ -117,6 +117,11 @@ std::string export_portable(const Method& method, const Report& report,
                             const std::filesystem::path& file, const ExportOptions& options) {
   const PortableRequest request = portable_request(file, options);
   const ModelCard& card = method.card();
+  if (options.form == kQupath && task_of(card.target).has_depths)
+    throw Error(Errc::usage,
+                "a classifier in QuPath cannot separate objects; import the outlines that predict "
+                "writes with " +
+                    spelled("--geojson"));
   const std::string credits = options.form == kBioimageio ? credits_in_words(options) : "";
   AtomicFile output(file);
   const Portable graph = method.portable(request, options.forget_sources);

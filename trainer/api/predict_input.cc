@@ -123,6 +123,7 @@ PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
   rules.default_pixel_size = options.default_pixel_size;
   rules.as_cut = options.as_cut;
   rules.table = options.image_table;
+  rules.masks = input.masks;
   rules.fields = &fields_;
   rules.for_views = rules.for_views || takes_whole;
   if (takes_whole) rules.whole_bytes = way.whole_bytes;
@@ -132,7 +133,7 @@ PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
   for (const std::string& place : input.places) sources_.push_back(open_pictures(place, rules));
   if (!input.images.empty()) sources_.push_back(pictures_in_memory(input.images, rules));
 
-  if (options.pixel_size > 0 &&
+  if (options.pixel_size > 0 && input.masks.empty() &&
       (!rules.trained.pixel_sizes || (rules.trained.tile == 0 && !card.views.of_tiles))) {
     tell_remark({spelled("--pixel-size") +
                      " scales nothing, because the weights record no pixel size of tiles",

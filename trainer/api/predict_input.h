@@ -23,6 +23,7 @@ struct PredictInput {
   std::span<const NamedPixels> images;
   std::string weights;                 // a digest of them
   std::vector<std::string> methods{};  // as in MeasuredResult, if one is written
+  std::string masks{};                 // the pattern of those that take the place of a model
 };
 
 // What a task says of its predictions.

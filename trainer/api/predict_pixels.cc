@@ -1,29 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A prediction by a classifier of pixels.
+// A prediction of maps: by a classifier of pixels, by a network of objects, or from given masks.
 #include <algorithm>
 #include <cmath>
 #include <map>
 
+#include "libfrag/base/digest.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/report/table_output.h"
 #include "trainer/api/maps_in_memory.h"
+#include "trainer/api/object_output.h"
 #include "trainer/api/predictions.h"
 #include "trainer/evaluation/verdict/verdict.h"
+#include "trainer/model/objects/given_masks.h"
 #include "trainer/model/pixels/pixel_parcels.h"
 #include "trainer/model/predict/picture_groups.h"
 #include "trainer/model/predict/point_draw.h"
 
 namespace frag::trainer {
 namespace {
-
-// For a column that follows the released ones.
-std::string with_cell(std::string line, const std::string& cell) {
-  return line.insert(line.size() - 1, "," + cell);
-}
 
 // A map reads each part once, so it gains nothing from holding a larger image.
 constexpr std::int64_t kWholeBytesOfMaps = 16 << 20;
@@ -42,13 +40,30 @@ void check_shared_maps(const PredictOptions& options) {
       "the probabilities of all pixels are too large to share; leave them out, or compute here");
 }
 
+// Given masks leave nothing to compute.
+class NoParts final : public ImageParts {
+ public:
+  std::size_t size() const override { return 0; }
+  double seconds_of(std::size_t /*part*/) const override { return 0; }
+  ComputedPart compute(std::size_t /*part*/, Parcel* /*parcel*/) const override { return {}; }
+  void take(std::size_t /*part*/, const ComputedPart& /*result*/) override {}
+  double passed_over() const override { return 0; }
+};
+
+Separated separation_of(const ModelCard& card, const PredictInput& input,
+                        const PredictOptions& options) {
+  Separated made = separated_by(card, options.separate);
+  if (!input.masks.empty()) made.by = Separated::By::masks;
+  return made;
+}
+
 class PixelPrediction final : public PredictRun {
  public:
   PixelPrediction(const std::string& name, PixelClassifier& classifier, double seconds_of_pixel,
                   const PredictInput& input, const PredictOptions& options)
       : PredictRun(
             classifier.card, input, options,
-            {.unit = "pixel",
+            {.unit = std::string(task_of(classifier.card.target).unit),
              .side_by_side_up_to = kSmallPicture,
              .whole_bytes = kWholeBytesOfMaps,
              .can_resume = !options.probability_map,
@@ -57,7 +72,8 @@ class PixelPrediction final : public PredictRun {
         classifier_(classifier),
         seconds_of_pixel_(seconds_of_pixel),
         group_rule_(input.places, options.group, !options.group.empty()),
-        counted_(classifier.card.classes, options.leave_out) {
+        counted_(classifier.card.classes, options.leave_out),
+        objects_(classifier.card, options, separation_of(classifier.card, input, options)) {
     check_shared_maps(options);
     require_views(classifier, options.views);
     if (options.fragments_table.empty() && options.angles == "0" && options.tile.value_or(0) == 0 &&
@@ -73,7 +89,14 @@ class PixelPrediction final : public PredictRun {
  private:
   const std::vector<std::string>& classes() const { return classifier_.card.classes; }
 
-  Computing computing() override { return {parcels_, classifier_.packed_in}; }
+  bool has_masks() const { return !input().masks.empty(); }
+
+  // No key covers the content of masks, so such a run takes nothing from an earlier one.
+  Computing computing() override {
+    return {parcels_, classifier_.packed_in, has_masks() ? Json(random_hex(16)) : Json::object()};
+  }
+
+  Separated separated() const override { return objects_.separated(); }
 
   std::int64_t shrink() const override {
     return classifier_.patches ? classifier_.patches->factor
@@ -86,24 +109,33 @@ class PixelPrediction final : public PredictRun {
       points_.emplace(given.points_table, classes(), shrink(), given.points, given.seed,
                       given.leave_out);
     if (!given.groups_table.empty()) by_group_.emplace(given.groups_table);
-    return with_cell(ClassAreas::header({"image", "group"}, classes()), "unfamiliar");
+    return objects_.header_with_counts(
+        with_cell(ClassAreas::header({"image", "group"}, classes()), "unfamiliar"));
   }
 
   Json finish() override {
-    remark_on_model();
+    if (!has_masks()) remark_on_model();
+    objects_.finish();
     Json groups = Json::array();
-    if (by_group_) by_group_->write(ClassAreas::header({"group", "images"}, classes()));
+    if (by_group_)
+      by_group_->write(
+          objects_.header_with_counts(ClassAreas::header({"group", "images"}, classes())));
     for (const auto& [name, areas] : groups_) {
-      groups.push_back(areas.json({{"group", name}, {"images", areas.images()}}, classes()));
-      if (by_group_) by_group_->write(areas.line({name, std::to_string(areas.images())}));
+      const std::vector<std::uint64_t>& counts = counts_of_groups_[name];
+      groups.push_back(objects_.json_with_counts(
+          areas.json({{"group", name}, {"images", areas.images()}}, classes()), counts));
+      if (by_group_)
+        by_group_->write(
+            objects_.line_with_counts(areas.line({name, std::to_string(areas.images())}), counts));
     }
     if (by_group_) by_group_->commit();
     if (points_ && all_.images() > 0) write_points(*points_);
     std::vector<std::string> shares;
     for (const double share : all_.shares())
       shares.push_back(classes()[shares.size()] + " " + share_text(share));
-    result().summary = count_of(all_.images(), "image") + ": " + join(shares, ", ");
-    warn_of_unfamiliar("area fractions", "image");
+    result().summary =
+        count_of(all_.images(), "image") + ": " + join(shares, ", ") + objects_.summary();
+    warn_of_unfamiliar(objects_.separated() ? "counts" : "area fractions", "image");
     Json values = Json::array();
     for (const PaletteEntry& entry : classifier_.palette()) values.push_back(entry.number);
     return {{"groups", std::move(groups)},
@@ -118,6 +150,13 @@ class PixelPrediction final : public PredictRun {
 
   ImageWork work_on(const Picture& picture) override {
     const std::string group = group_of(picture);
+    if (has_masks()) {
+      return {std::make_shared<NoParts>(), [this, &picture, group] {
+                ImageOutcome made{.remarks = picture.remarks};
+                PixelMap map = map_of_mask(input().masks, picture, made.remarks);
+                return conclude(picture, group, std::move(map), std::move(made));
+              }};
+    }
     const auto mapping = std::make_shared<PixelMapping>(
         classifier_, *picture.pixels,
         PixelsWanted{.probabilities = options().probability_map && obstacle(picture).empty(),
@@ -140,13 +179,15 @@ class PixelPrediction final : public PredictRun {
                 "in --group '([^/]+)/'");
   }
 
-  ImageOutcome conclude(const Picture& picture, const std::string& group, const PixelMap& map) {
-    ImageOutcome made;
-    if (files() != nullptr) made.files = files()->write(picture, map, classifier_, counted_);
+  ImageOutcome conclude(const Picture& picture, const std::string& group, PixelMap map,
+                        ImageOutcome made = {}) {
+    if (!has_masks()) made.remarks = remarks_on_pixels(picture);
+    const ObjectTable table = objects_.measure(picture, map, made);
+    if (files() != nullptr) made.files = files()->write(picture, map, classifier_, counted_, table);
     if (!options().result_folder.empty())
-      std::ranges::move(write_result_map(shown_in_result_, picture, map.labels),
+      std::ranges::move(write_result_map(shown_in_result_, picture, map.labels, table, map.objects),
                         std::back_inserter(made.files.all));
-    made.remarks = remarks_on(picture, made.files);
+    remark_on_scope(picture, made.files, made.remarks);
     if (points_) points_->add(picture, map);
     const double size = picture.footprint.value_or(Footprint()).micrometres_per_pixel;
     ClassAreas own(counted_);
@@ -159,6 +200,10 @@ class PixelPrediction final : public PredictRun {
     made.line = with_cell(own.line({picture.name, group}),
                           map.unfamiliar ? format_fixed(*map.unfamiliar, 2) : "");
     made.row = own.json({{"image", picture.name}, {"group", group}}, classes());
+    const auto counts = made.more.get<std::uint64_t>("counts");
+    made.line = objects_.line_with_counts(std::move(made.line), counts);
+    made.row = objects_.json_with_counts(std::move(made.row), counts);
+    if (!made.files.objects.empty()) made.row["objects"] = made.files.objects.string();
     made.row["unfamiliar"] = map.unfamiliar ? Json(*map.unfamiliar) : Json();
     if (!made.files.labels.empty()) made.row["labels"] = made.files.labels.string();
     if (!made.files.outlines.empty()) made.row["geojson"] = made.files.outlines.string();
@@ -169,8 +214,13 @@ class PixelPrediction final : public PredictRun {
     const auto pixels = outcome.more.get<std::uint64_t>("pixels");
     const double size = outcome.more.get<double>("size").at(0);
     all_.add(pixels, size);
-    if (const std::string& group = outcome.prediction.group; !group.empty())
+    objects_.add(outcome);
+    if (const std::string& group = outcome.prediction.group; !group.empty()) {
       groups_.try_emplace(group, counted_).first->second.add(pixels, size);
+      std::vector<std::uint64_t>& sums = counts_of_groups_[group];
+      sums.resize(outcome.prediction.counts.size());
+      std::ranges::transform(sums, outcome.prediction.counts, sums.begin(), std::plus());
+    }
     add_row(std::move(outcome));
   }
 
@@ -190,8 +240,7 @@ class PixelPrediction final : public PredictRun {
     return made;
   }
 
-  std::vector<PictureRemark> remarks_on(const Picture& picture,
-                                        const PictureFiles::Written& written) const {
+  std::vector<PictureRemark> remarks_on_pixels(const Picture& picture) const {
     constexpr std::int64_t kEdgeForLevels = 256;
     const DecodedSource& pixels = *picture.pixels;
     InputShape shape = shape_of(classifier_.card);
@@ -203,6 +252,11 @@ class PixelPrediction final : public PredictRun {
     levels.add(overview);
     std::vector<PictureRemark> found;
     compare_pixels(classifier_.card, picture, levels, found);
+    return found;
+  }
+
+  void remark_on_scope(const Picture& picture, const PictureFiles::Written& written,
+                       std::vector<PictureRemark>& found) const {
     const Footprint place = picture.footprint.value_or(Footprint());
     constexpr std::int64_t kFewestScaledPixels = 32;
     if (place.pixel_width > 1 &&
@@ -218,7 +272,7 @@ class PixelPrediction final : public PredictRun {
       found.push_back({"its labels show the scaled image; --geojson is in pixels of the file"});
     if (!written.labels.empty() && !classifier_.writes_masks())
       found.push_back({"its labels count these classes from 0: " + join(classes(), ", ")});
-    if (!written.outlines.empty() &&
+    if (!written.outlines.empty() && !objects_.separated() &&
         picture.tiling.width() * picture.tiling.height() > kMostOutlinedPixels)
       found.push_back(
           {"its outlines follow a map of 8 megapixels; the labels and areas are exact"});
@@ -230,7 +284,14 @@ class PixelPrediction final : public PredictRun {
            "squares of 512 px that touch it" +
            (written.labels.empty() ? "" : outside)});
     }
-    return found;
+  }
+
+  static void remark_on_objects(const Verdict& verdict) {
+    if (!verdict.objects) tell_remark({"this model's counts and sizes are untested", true});
+    if (verdict.warns_of("count") || verdict.warns_of("sizes"))
+      tell_remark(
+          {"in its test, this model's counts or sizes were off by more than 10 %; see its report",
+           true});
   }
 
   void remark_on_model() {
@@ -238,8 +299,14 @@ class PixelPrediction final : public PredictRun {
       tell_remark(
           {"this model does not describe its training images, so none is marked as unfamiliar"});
     const Json& json = classifier_.card.verdict;
+    if (objects_.separated().by == Separated::By::shape)
+      tell_remark(
+          {"objects are separated by their shape, which is untested, and fails for long or closely "
+           "packed ones; look at the outlines of " +
+           spelled("--map")});
     if (json.is_null()) return;
     const Verdict verdict = verdict_of_figures(json, classes(), name_);
+    if (objects_.separated().by == Separated::By::depth) return remark_on_objects(verdict);
     const bool tested_shares = verdict.maps && verdict.maps->complete > 0;
     const bool advises = !points_ && options().result_folder.empty();  // a study has its own count
     if (advises && !tested_shares) {
@@ -287,11 +354,13 @@ class PixelPrediction final : public PredictRun {
   PixelParcels parcels_{classifier_, options().views};
   const PictureGroups group_rule_;
   const CountedClasses counted_;
+  ObjectOutput objects_;
   ShownImages shown_in_result_{PlaceKind::result, options().result_folder};
   std::optional<PointDraw> points_;
   std::optional<TableOutput> by_group_;
   ClassAreas all_{counted_};
   std::map<std::string, ClassAreas> groups_;
+  std::map<std::string, std::vector<std::uint64_t>> counts_of_groups_;
 };
 
 }  // namespace

@@ -28,6 +28,7 @@ void require_own_files(const PredictOptions& options) {
        {std::pair{"--output", options.table},
         {"--fragments", options.fragments_table},
         {"--by-group", options.groups_table},
+        {"--objects", options.objects_table},
         {"--points", options.points_table},
         {"--output", KeptResults(folder_to_resume(options)).table()}}) {
     if (file.empty()) continue;
@@ -69,6 +70,11 @@ PredictRun::PredictRun(const ModelCard& card, const PredictInput& input,
   const auto refuse_if = [](bool is_wrong, const std::string& why) {
     if (is_wrong) throw Error(Errc::usage, why);
   };
+  refuse_if(!task_of(card.target).has_maps &&
+                (!options.separate.empty() || !options.objects_table.empty() ||
+                 options.ring != kUsualRing),
+            "only a model of pixels or objects finds objects; leave out " + spelled("--objects") +
+                ", " + spelled("--separate") + " and " + spelled("--ring"));
   const bool has_grid = !options.invitation.empty(), has_part = !options.part.empty();
   refuse_if(has_grid && has_part, "a grid divides the work itself; leave out " + spelled("--part") +
                                       " or " + spelled("--invitation"));
@@ -282,6 +288,8 @@ void PredictRun::finish_for_study() {
                        {"tile", options_.tile.value_or(-1)},
                        {"region", has_regions_}};
   for (const auto& [key, value] : options_.reading) measured_.options[key] = value;
+  if (options_.ring != kUsualRing) measured_.options["ring"] = options_.ring;
+  measured_.separated = separated();
   measured_.methods = input_.methods;
   measured_.shrink = shrink();
   const Transcript held(Transcript::Mode::holds_back);

@@ -77,6 +77,7 @@ class PredictRun {
   virtual Computing computing() = 0;
   // As in MeasuredResult.
   virtual std::int64_t shrink() const { return 1; }
+  virtual Separated separated() const { return {}; }
   // Called once the images are open. Returns the header of the table.
   virtual std::string begin() = 0;
   // If this or the work throws Errc::bad_input, the image is left out.

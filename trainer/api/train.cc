@@ -19,7 +19,7 @@ void check_training_options(const TrainOptions& options) {
   if (options.places.empty() || options.output.empty())
     throw Error(Errc::usage, "name the images to learn from, and a folder for the model");
   if (!options.per.empty())
-    require_choice("--per", options.per, {"image", "group", "pixel", "fragment"});
+    require_choice("--per", options.per, {"image", "group", "pixel", "object", "fragment"});
   if (!options.pooling.empty())
     require_choice("--pooling", options.pooling,
                    {std::begin(kPoolingNames), std::end(kPoolingNames)});
@@ -62,7 +62,7 @@ AutoRequest auto_request(const TrainOptions& options) {
                .force = options.force,
                .independent = options.independent,
                .command = options.command.empty() ? command_like(options) : options.command,
-               .target = options.per == "pixel" ? Target::pixel : Target::item},
+               .target = target_of_unit(options.per)},
       .model = options.output,
       .per_group = options.per == "group",
       .split = options.only_split,
@@ -89,7 +89,8 @@ AutoRequest auto_request(const TrainOptions& options) {
                      .joins_mean = request.encoder.joins_mean,
                      .depths = options.depths};
   if (options.per.empty()) request.data.masks = MaskSearch::without_classes;
-  if (options.per == "pixel" || options.per == "fragment") request.data.masks = MaskSearch::always;
+  if (task_of(request.data.target).has_maps || options.per == "fragment")
+    request.data.masks = MaskSearch::always;
   for (const KeyText& key : options.keys) {
     if (key.first == "seed") {
       request.data.seed = request.seed = make_recipe({}, {&key, 1}).seed;

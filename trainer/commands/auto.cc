@@ -98,11 +98,12 @@ void add_auto(cli::Command& program) {
       .default_text("10");
   add_grid(command, options.invitation, "compute the features and train", &options.workers_only);
   command
-      .option("--per", options.per,
-              "What has a class: each image, all images of a group (a patient) together, or with "
-              "masks and outlines each pixel or fragment")
+      .option(
+          "--per", options.per,
+          "What has a class: each image, all images of a group (a patient) together, or with "
+          "masks and outlines each pixel, each object (to count those that touch) or each fragment")
       .value_name("UNIT")
-      .choices({"image", "group", "pixel", "fragment"})
+      .choices({"image", "group", "pixel", "object", "fragment"})
       .default_text("image; pixel for images/ with masks/");
   command
       .option("--only-split", options.only_split, "Learn from these splits alone, as in train,val")

@@ -31,6 +31,7 @@ void add_embed(cli::Command& program);
 void add_eval(cli::Command& program);
 void add_export(cli::Command& program);
 void add_predict(cli::Command& program);
+void add_measure(cli::Command& program);
 void add_serve(cli::Command& program);
 void add_count(cli::Command& program);
 void add_study(cli::Command& program);

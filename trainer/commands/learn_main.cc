@@ -149,6 +149,7 @@ int main(int argc, char** argv) {
   frag::trainer::add_eval(program);
   frag::trainer::add_export(program);
   frag::trainer::add_predict(program);
+  frag::trainer::add_measure(program);
   frag::trainer::add_serve(program);
   frag::trainer::add_count(program);
   frag::trainer::add_study(program);

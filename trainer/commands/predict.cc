@@ -14,6 +14,7 @@ namespace {
 struct PredictArguments {
   ModelArguments model;
   std::vector<std::string> places;
+  std::string masks;  // instead of the model
   PredictOptions options;
   bool skip_bad = false;
 };
@@ -23,18 +24,73 @@ void run(const PredictArguments& arguments) {
   const bool prints_table = options.table.empty() && options.result_folder.empty();
   if (prints_table && !options.json)
     options.on_line = [](const std::string& line) { std::fputs(line.c_str(), stdout); };
-  const Predictions made = arguments.model.open().predict(arguments.places, options);
+  const Predictions made = arguments.masks.empty()
+                               ? arguments.model.open().predict(arguments.places, options)
+                               : measure_masks(arguments.places, arguments.masks, options);
   if (options.json) {
     std::puts(made.json.c_str());
   } else if (!prints_table || !options.part.empty()) {
-    tell_device();
+    if (arguments.masks.empty()) tell_device();
     std::puts(made.summary.c_str());
   }
   if (!options.part.empty()) return;  // the command that joins them reports what is left out
   if (made.left_out.empty() || (arguments.skip_bad && !made.images.empty())) return;
   throw Error(made.images.empty() ? Errc::bad_input : Errc::partial,
-              count_of(made.left_out.size(), "image") + " could not be classified, " +
+              count_of(made.left_out.size(), "image") + " could not be " +
+                  (arguments.masks.empty() ? "classified, " : "measured, ") +
                   format_count(made.images.size()) + " could");
+}
+
+void add_options_of_images(cli::Command& command, PredictOptions& options) {
+  command
+      .option("--pixel-size", options.pixel_size,
+              "Pixel size of the images in micrometres; a model scales them to that in training")
+      .value_name("SIZE")
+      .range(1e-6, 1e6)
+      .default_text("what each file states");
+  command
+      .option("--default-pixel-size", options.default_pixel_size,
+              "The same, but only for the files that state none")
+      .value_name("SIZE")
+      .range(1e-6, 1e6)
+      .default_text("unknown");
+  command
+      .option("--channel-files", options.channel_files,
+              "Join one file per channel: what marks the path of each channel, as in _w1,_w2,_w3")
+      .default_text("as in training");
+  add_options_of_reading(command, options.reading);
+  command
+      .option("--table", options.image_table,
+              "Table with a row for each image of the folder: its files, region and pixel size")
+      .value_name("FILE");
+  command
+      .option("--region", options.region,
+              "Measure only this region: X,Y,WIDTH,HEIGHT in pixels as QuPath shows them, a "
+              "GeoJSON file or a mask, or one for each image, as in '{dir}/{stem}.geojson'")
+      .value_name("REGION")
+      .default_text("the whole image");
+}
+
+void add_options_of_objects(cli::Command& command, PredictOptions& options) {
+  command
+      .option("--objects", options.objects_table,
+              "Table to write, one line per object or connected region, with its size, its shape "
+              "and the levels of each channel")
+      .value_name("FILE");
+  command
+      .option("--ring", options.ring,
+              "Width in pixels of the ring around each object, whose levels are measured too")
+      .range(1, 32);
+}
+
+void add_common_flags(cli::Command& command, const std::shared_ptr<PredictArguments>& arguments) {
+  command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
+  command.flag("--json", arguments->options.json, "Print JSON");
+  command.prints_data([arguments] {
+    return arguments->options.table.empty() && arguments->options.result_folder.empty();
+  });
+  command.shows_details([] { return false; });
+  set_action(command, [arguments] { run(*arguments); });
 }
 
 }  // namespace
@@ -51,6 +107,13 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
       .option("--result", options.result_folder,
               "Folder to write, with all that fragtrain study needs of these images")
       .value_name("DIR");
+  add_options_of_objects(command, options);
+  command
+      .option("--separate", options.separate,
+              "For a classifier of pixels: class whose objects touch, to separate them by their "
+              "shape; may be repeated")
+      .value_name("CLASS")
+      .one_value_each();
   command.flag("--shares", options.shares, "Also give the area fraction of each class in an image");
   const cli::Option maps =
       command
@@ -83,22 +146,7 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
       .option("--angles", options.angles,
               "Angles of the fragments in degrees: first:last:step, or a list")
       .value_name("DEGREES");
-  command
-      .option("--pixel-size", options.pixel_size,
-              "Pixel size of the images in micrometres; they are scaled to that in training")
-      .value_name("SIZE")
-      .range(1e-6, 1e6)
-      .default_text("what each file states");
-  command
-      .option("--default-pixel-size", options.default_pixel_size,
-              "The same, but only for the files that state none")
-      .value_name("SIZE")
-      .range(1e-6, 1e6)
-      .default_text("unknown");
-  command
-      .option("--channel-files", options.channel_files,
-              "Join one file per channel: what marks the path of each channel, as in _w1,_w2,_w3")
-      .default_text("as in training");
+  add_options_of_images(command, options);
   command
       .option("--group", options.group,
               "For a classifier of groups or pixels: expression that finds the group in an image's "
@@ -130,17 +178,6 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
   add_views(command, options.views);
   command.option("--split", options.split, "Classify only this split of datasets")
       .value_name("SPLIT");
-  add_options_of_reading(command, options.reading);
-  command
-      .option("--table", options.image_table,
-              "Table with a row for each image of the folder: its files, region and pixel size")
-      .value_name("FILE");
-  command
-      .option("--region", options.region,
-              "Measure only this region: X,Y,WIDTH,HEIGHT in pixels as QuPath shows them, a "
-              "GeoJSON file or a mask, or one for each image, as in '{dir}/{stem}.geojson'")
-      .value_name("REGION")
-      .default_text("the whole image");
   command
       .option("--tile", options.tile,
               "For a classifier of whole images: map a larger image in tiles of this many pixels "
@@ -166,15 +203,43 @@ void add_predict(cli::Command& program) {
       .required();
   add_predict_options(command, arguments->options);
   arguments->model.add_options(command);
-  command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");
-  command.flag("--json", arguments->options.json, "Print JSON");
-  command.prints_data([arguments] {
-    return arguments->options.table.empty() && arguments->options.result_folder.empty();
-  });
-  command.shows_details([] { return false; });
+  add_common_flags(command, arguments);
   command.main_options({"--output", "--result", "--map", "--geojson", "--shares", "--fragments",
-                        "--points", "--region", "--pixel-size", "--device"});
-  set_action(command, [arguments] { run(*arguments); });
+                        "--objects", "--separate", "--points", "--region", "--pixel-size",
+                        "--device"});
+}
+
+void add_measure(cli::Command& program) {
+  cli::Command& command = cli::add_trainer_command(
+      program, "measure",
+      "fragtrain measure images/ --masks '{dir}/{stem}_cp_masks.png' --objects cells.csv");
+  const auto arguments = std::make_shared<PredictArguments>();
+  PredictOptions& options = arguments->options;
+  command.argument("images", arguments->places, "Image files, or folders of images").required();
+  command
+      .option(
+          "--masks", arguments->masks,
+          "The numbered mask of each image, in which 0 is the background, as in 'masks/{stem}.tif'")
+      .value_name("PATTERN")
+      .required();
+  command.option("-o,--output", options.table, "Table to write, with the count of each image")
+      .value_name("FILE")
+      .default_text("standard output");
+  add_options_of_objects(command, options);
+  command.option("--result", options.result_folder, "Folder to write for fragtrain study")
+      .value_name("DIR");
+  command
+      .option("--map", options.map_folder,
+              "Folder for the images with the outlines of their objects")
+      .value_name("DIR");
+  command
+      .option("--geojson", options.outline_folder,
+              "Folder for these outlines as GeoJSON, for QuPath")
+      .value_name("DIR");
+  add_options_of_images(command, options);
+  add_common_flags(command, arguments);
+  command.main_options(
+      {"--masks", "--output", "--objects", "--result", "--map", "--pixel-size", "--channel-files"});
 }
 
 }  // namespace frag::trainer

@@ -204,6 +204,8 @@ class ModelServer {
             view_of_numbers(one.probability_map), std::string_view(one.thumbnail)}) {
         sizes.push_back(parts.emplace_back(part).size());
       }
+      if (!one.object_map.empty())
+        sizes.push_back(parts.emplace_back(view_of_numbers(one.object_map)).size());
       images.push_back({{"name", one.name},
                         {"group", one.group},
                         {"label", one.label},
@@ -212,6 +214,7 @@ class ModelServer {
                         {"check", json_or_null(one.check)},
                         {"doubt", one.doubt},
                         {"shares", one.shares},
+                        {"counts", one.counts},
                         {"width", one.width},
                         {"height", one.height},
                         {"bytes", std::move(sizes)}});

@@ -107,7 +107,18 @@ void add_study(cli::Command& program) {
               "is unknown")
       .value_name("SIZE")
       .range(1e-6, 1e6)
-      .default_text("that of 10 pixels");
+      .default_text("that of 10 pixels; for separated objects, none");
+  command
+      .option("--median", given->median,
+              "Column of the objects whose median to compare, as in mean_ch1; may be repeated")
+      .value_name("COLUMN")
+      .one_value_each();
+  command
+      .option("--above", given->above,
+              "Compare the share of the objects above a threshold, as in ratio_ch1=1.3; may be "
+              "repeated")
+      .value_name("COLUMN=NUMBER")
+      .one_value_each();
   command.flag("--unweighted", given->unweighted,
                "Count each whole region once, for fields that were centred on their objects");
   command
@@ -129,7 +140,7 @@ void add_study(cli::Command& program) {
   command.option("--title", given->title, "Title of the report").value_name("TEXT");
   command.flag("--json", given->json, "Print JSON");
   command.main_options({"--output", "--specimen", "--condition", "--factor", "--table",
-                        "--reference", "--paired", "--report", "--points"});
+                        "--reference", "--paired", "--report", "--median", "--above", "--points"});
   set_action(command, [given] { print_study(*given); });
 }
 

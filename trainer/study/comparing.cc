@@ -37,7 +37,9 @@ StudyEstimate difference_of(const Study& study, const Comparison& comparison, st
     const Condition& one = study.conditions[c];
     terms.push_back({kSigns.at(terms.size()), one.values[m], study.identities(one)});
   }
-  const double most = study.measures[m].size ? HUGE_VAL : comparison.is_interaction() ? 2 : 1;
+  const double most = !study.measures[m].is_share() ? HUGE_VAL
+                      : comparison.is_interaction() ? 2
+                                                    : 1;
   return within_limits(contrast_of_specimens(terms), -most, most);
 }
 
@@ -78,7 +80,7 @@ void compare_conditions(Study& study) {
     StudyMeasure& measure = study.measures[m];
     for (const Condition& one : study.conditions)
       measure.means.push_back(
-          within_limits(mean_of_specimens(one.values[m]), 0, measure.size ? HUGE_VAL : 1));
+          within_limits(mean_of_specimens(one.values[m]), 0, measure.is_share() ? 1 : HUGE_VAL));
     std::vector<double> p;
     p.reserve(study.comparisons.size());
     for (const Comparison& one : study.comparisons) {

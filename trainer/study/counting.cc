@@ -245,7 +245,8 @@ class StudyCounting {
     }
     if (counted.empty()) return;
     const std::vector<SpecimenValues> by_class = corrected_by_points(counted, counted_);
-    for (std::size_t m = 0; m < study_.measures.size() && !study_.measures[m].size; ++m) {
+    for (std::size_t m = 0; m < study_.measures.size() && !study_.measures[m].is_of_regions();
+         ++m) {
       SpecimenValues& own = condition.values[m] = by_class[study_.measures[m].number];
       for (std::ptrdiff_t i = 0; i < std::ssize(condition.specimens); ++i) {
         if (condition.specimens.begin()[i].images > 0) continue;
@@ -301,10 +302,11 @@ class StudyCounting {
 
   bool is_counted(std::size_t m) const {
     const auto is_reported_share = [](const StudyMeasure& one) {
-      return one.is_reported && !one.size;
+      return one.is_reported && !one.is_of_regions();
     };
-    return !study_.measures[m].size && (study_.measures[m].is_reported ||
-                                        std::ranges::none_of(study_.measures, is_reported_share));
+    return !study_.measures[m].is_of_regions() &&
+           (study_.measures[m].is_reported ||
+            std::ranges::none_of(study_.measures, is_reported_share));
   }
 
   // A class of which the maps have almost nothing loses little without points.

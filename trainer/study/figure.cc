@@ -26,7 +26,7 @@ const StudyImage* typical_image(const Study& study, std::size_t c) {
   for (const Specimen& specimen : study.conditions[c].specimens) {
     for (const StudyImage& image : specimen.members) {
       std::pair own(image.unfamiliar > 1, 0.0);
-      for (std::size_t m = 0; m < study.measures.size() && !study.measures[m].size; ++m)
+      for (std::size_t m = 0; m < study.measures.size() && !study.measures[m].is_of_regions(); ++m)
         own.second += std::abs(image.values[m] - study.measures[m].means[c].value);
       if (std::isnan(own.second)) own.second = 2;  // shares differ by no more
       if (image.left_out.empty() && own < least) std::tie(least, nearest) = std::pair(own, &image);
@@ -46,7 +46,12 @@ std::set<std::size_t> outlined_classes(const Study& study) {
     for (const Specimen& one : condition.specimens)
       std::ranges::transform(areas, one.areas, areas.begin(), std::plus());
   }
-  if (all.size() == areas.size() && all.size() > 1)
+  if (study.model().separated) {
+    std::erase_if(all, [&](std::size_t c) { return !study.has_regions_of(c); });
+    for (std::size_t c = 0; all.empty() && c < areas.size(); ++c) {
+      if (study.has_regions_of(c)) all.insert(c);
+    }
+  } else if (all.size() == areas.size() && all.size() > 1)
     all.erase(static_cast<std::size_t>(std::ranges::max_element(areas) - areas.begin()));
   return all;
 }
@@ -141,8 +146,16 @@ class FigureDrawing {
     is_cropped_ = is_cropped_ || box.x + box.y > 2;
     const MeasuredResult& result = study_.results[image.result];
     Image seen = to_rgb(part_of(resize_area(result.picture_of(image), width, height), box));
-    if (panel.has_outlines)
+    if (panel.has_outlines && result.separated) {
+      const ObjectMap objects = result.objects_of(image).resized(width, height);
+      const auto code_of = [&](std::size_t i) {
+        const std::uint8_t own = objects.objects()[i].class_number;
+        return outlined_.contains(own) ? own : kUnlabelled;
+      };
+      seen = with_outlines(seen, objects.outlines_in(box, code_of, 2), result.colours);
+    } else if (panel.has_outlines) {
       draw_outlines(seen, part_of(result.map_of(image).resized(width, height), box));
+    }
     Canvas canvas(width_, height_, kWhite);
     canvas.paste(seen, 0, 0, width_, height_);
     if (const double size = image.place.micrometres_per_pixel; size > 0) {

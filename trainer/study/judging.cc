@@ -18,7 +18,7 @@ namespace frag::trainer::studies {
 
 namespace {
 
-constexpr double kMostShareDeviation = 0.1;
+constexpr double kMostShareDeviation = 0.1, kNoticeableObjects = 0.01;
 
 void judge_size(StudyMeasure& measure, std::size_t size, const SizeVerdict& test,
                 const Study& study) {
@@ -36,10 +36,35 @@ void judge_size(StudyMeasure& measure, std::size_t size, const SizeVerdict& test
   }
   if (is_tested && study.options.min_diameter > 0)
     measure.reason += ", for regions from 10 pixels on";
-  if (measure.indented <= kMostIndented && !test.clustered) return;
+  if (study.model().separated || (measure.indented <= kMostIndented && !test.clustered)) return;
   measure.reason += "; many regions are indented, and may be objects that touch";
   if (measure.verdict == "good" && measure.indented > test.indented + kMostIndented)
     measure.verdict = "doubtful";
+}
+
+// The test of a classifier of pixels has compared only connected regions.
+void judge_objects(StudyMeasure& measure, const Verdict& verdict, const SizeVerdict& test,
+                   const Study& study) {
+  const Separated::By by = study.model().separated.by;
+  if (by == Separated::By::shape || by == Separated::By::masks) {
+    measure.reason = by == Separated::By::shape
+                         ? "no held-out masks have tested the separation by shape"
+                         : "the masks are from another program";
+    return;
+  }
+  const bool is_count = measure.size == kNumberMeasure ||
+                        (measure.question && measure.question->kind == ObjectQuestion::Kind::count);
+  judge_size(measure, measure.size.value_or(is_count ? kNumberMeasure : kMedianMeasure), test,
+             study);
+  if (measure.question && !is_count) {
+    measure.reason =
+        "no masks test this column itself; for the D50 of the objects, " + measure.reason;
+    measure.deviation.clear();
+  }
+  if (!verdict.warns_of("count") && !verdict.warns_of("sizes") && !verdict.warns_of("classes"))
+    return;
+  if (measure.verdict == "good") measure.verdict = "doubtful";
+  measure.reason += "; the model's verdict warns of its objects";
 }
 
 void judge_share(StudyMeasure& measure, const Verdict& verdict, const ClassVerdict& test,
@@ -125,9 +150,16 @@ void add_doubts(StudyMeasure& measure, const Study& study) {
   doubt(has_foreign_images(study, by_area),
         "many images are unlike the training images, so label some, and train again");
   doubt(by_area && study.mixes_scales(), "a specimen mixes magnifications");
-  doubt(measure.size && study.has_oblong_pixels, "some files state pixels that are not square");
-  doubt(measure.size && measure.lacking > 0,
+  doubt(measure.is_of_regions() && study.has_oblong_pixels,
+        "some files state pixels that are not square");
+  doubt(measure.is_of_regions() && measure.lacking > 0,
         "it has no value in " + count_of(measure.lacking, "specimen"));
+  doubt(measure.saturated > kNoticeableObjects,
+        "up to " + percent_text(measure.saturated) +
+            " of the objects of a condition are saturated in this channel");
+  doubt(measure.without_value > kNoticeableObjects,
+        "up to " + percent_text(measure.without_value) +
+            " of the objects of a condition have no value");
   doubt(measure.has_heavy_weights, "the weights of large regions decide it");
   const std::string recount = study.count.corrects ? recount_of(study, measure.number) : "";
   doubt(!recount.empty(), recount);
@@ -160,8 +192,8 @@ void judge_measures(Study& study) {
     tell_warning("in its test, the model was no better than chance");
   for (StudyMeasure& one : study.measures) {
     const ClassVerdict& test = verdict.classes[one.number];
-    one.size ? judge_size(one, *one.size, test.sizes, study)
-             : judge_share(one, verdict, test, study);
+    one.is_of_regions() ? judge_objects(one, verdict, test.sizes, study)
+                        : judge_share(one, verdict, test, study);
     add_doubts(one, study);
   }
   for (const auto& graded : {std::pair{"off", "were off by more than 10 % in the model's test"},
@@ -173,11 +205,28 @@ void judge_measures(Study& study) {
       tell_warning(
           {"weak_measures", std::string("these measurements ") + graded.second + ": " + list});
   }
-  const auto lacks_values = [](const StudyMeasure& one) { return one.size && one.lacking > 0; };
+  const auto lacks_values = [](const StudyMeasure& one) {
+    return one.is_of_regions() && one.lacking > 0;
+  };
   if (const std::string list = list_of_measures(study, lacks_values); !list.empty())
     tell_warning({"missing_specimens",
                   "in some specimens, the class is continuous or has no whole region, so these "
                   "means are those of the others: " +
+                      list});
+  const auto is_saturated = [](const StudyMeasure& one) {
+    return one.saturated > kNoticeableObjects;
+  };
+  if (const std::string list = list_of_measures(study, is_saturated); !list.empty())
+    tell_warning({"saturated",
+                  "some objects are saturated, so these levels may be too low: " + list,
+                  {"take the images with a shorter exposure"}});
+  const auto lacks_objects = [](const StudyMeasure& one) {
+    return one.without_value > kNoticeableObjects;
+  };
+  if (const std::string list = list_of_measures(study, lacks_objects); !list.empty())
+    tell_warning({"missing_levels",
+                  "some objects have no ring, or their image lacks the channel, so these are of "
+                  "the others: " +
                       list});
   if (const std::string list = list_of_measures(study, &StudyMeasure::has_heavy_weights);
       !list.empty())

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <numbers>
+#include <numeric>
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/formats/csv_text.h"
@@ -10,7 +11,6 @@
 #include "libfrag/base/progress.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
-#include "libfrag/image/objects/connected_regions.h"
 
 namespace frag::trainer::studies {
 
@@ -18,7 +18,8 @@ namespace {
 
 // What an image or a specimen has of each class.
 struct ClassAmounts {
-  explicit ClassAmounts(std::size_t classes) : images(classes), areas(classes), sizes(classes) {}
+  ClassAmounts(std::size_t classes, std::size_t measures)
+      : images(classes), areas(classes), sizes(classes), answers(measures) {}
 
   void add(const ClassAmounts& more) {
     for (std::size_t c = 0; c < images.size(); ++c) {
@@ -26,6 +27,7 @@ struct ClassAmounts {
       areas[c] += more.areas[c];
       sizes[c].add(more.sizes[c]);
     }
+    for (std::size_t m = 0; m < answers.size(); ++m) answers[m].add(more.answers[m]);
   }
 
   std::vector<RegionCount> counts() const {
@@ -38,6 +40,7 @@ struct ClassAmounts {
 
   std::vector<double> images, areas;
   std::vector<RegionSizes> sizes;
+  std::vector<ObjectAnswers> answers;  // by measure
 };
 
 class StudyMeasuring {
@@ -56,9 +59,9 @@ class StudyMeasuring {
     list_measures();
     Progress progress("measure", images_.size(), "images");
     for (Condition& condition : study_.conditions) {
-      ClassAmounts of_condition(classes_);
+      ClassAmounts of_condition(classes_, study_.measures.size());
       for (Specimen& specimen : condition.specimens) {
-        ClassAmounts sum(classes_);
+        ClassAmounts sum(classes_, study_.measures.size());
         for (StudyImage& image : specimen.members) {
           throw_if_stopped();
           const ClassAmounts own = amounts_of(image, specimen);
@@ -93,6 +96,11 @@ class StudyMeasuring {
         if (std::abs(ratio - 1) > kDecisive && !study_.options.unweighted)
           one.has_heavy_weights = true;
       }
+    }
+    for (std::size_t m = 0; m < study_.measures.size(); ++m) {
+      StudyMeasure& one = study_.measures[m];
+      one.saturated = std::max(one.saturated, of_condition.answers[m].saturated());
+      one.without_value = std::max(one.without_value, of_condition.answers[m].without_value());
     }
   }
 
@@ -137,21 +145,39 @@ class StudyMeasuring {
                  "the images have no pixel size, so lengths are in pixels, and compare only at one "
                  "magnification",
                  {"measure them again with {}", {{"default-pixel-size"}}}});
-    study_.least_diameter =
-        study_.options.min_diameter > 0
-            ? study_.options.min_diameter
-            : equivalent_diameter(kLeastRegionArea) * (sizes.back() > 0 ? sizes.back() : 1);
-    const std::string& unit = study_.length;
-    write_(csv_line({"condition", "specimen", "result", "image", "class", "x", "y",
-                     "area_" + unit + "2", "equivalent_diameter_" + unit,
-                     "largest_diameter_" + unit, "feret_of_imagej_" + unit, "aspect_ratio",
-                     "solidity", "touches_edge", "weight"}));
+    study_.least_diameter = study_.options.min_diameter > 0 ? study_.options.min_diameter
+                            : study_.model().separated      ? 0
+                                                       : equivalent_diameter(kLeastRegionArea) *
+                                                             (sizes.back() > 0 ? sizes.back() : 1);
+    columns_ = ObjectColumns(study_.length == "um", {});
+    for (const StudyImage* one : images_) {
+      const MeasuredResult& result = study_.results[one->result];
+      if (one->left_out.empty() && result.has_tables)
+        columns_.add_channels(result.table_of(*one).channels);
+    }
+    std::vector<std::string> cells{"condition", "specimen", "result", "image", "class"};
+    cells.insert(cells.end(), columns_.titles().begin(), columns_.titles().end());
+    cells.emplace_back("object");
+    write_(csv_line(cells));
+  }
+
+  std::vector<ObjectQuestion> questions() const {
+    const StudyOptions& options = study_.options;
+    if (study_.length.empty() && !(options.median.empty() && options.above.empty()))
+      throw Error(Errc::usage, spelled("--median") + " and " + spelled("--above") +
+                                   " need maps of pixels or objects, with square pixels whose size "
+                                   "is known in all images or in none");
+    std::vector<ObjectQuestion> all = questions_about(columns_, options.median, options.above);
+    if (study_.model().separated && !study_.length.empty()) all.emplace(all.begin());
+    return all;
   }
 
   void list_measures() {
     const auto add = [&](StudyMeasure measure) {
       for (; measure.number < classes_; ++measure.number) {
-        if (counted_.has(measure.number)) study_.measures.push_back(measure);
+        if (measure.is_of_regions() ? study_.has_regions_of(measure.number)
+                                    : counted_.has(measure.number))
+          study_.measures.push_back(measure);
       }
     };
     const auto any_image = [&](bool has_areas) {
@@ -168,10 +194,11 @@ class StudyMeasuring {
       const std::string per_area = study_.length == "um" ? "per_mm2" : "per_megapixel";
       add({key, words, 0, dimension == 0 ? "" : dimension == 1 ? study_.length : per_area, m});
     }
+    for (const ObjectQuestion& one : questions()) add({one.key(), one.words(), 0, "", {}, one});
   }
 
   ClassAmounts amounts_of(const StudyImage& image, const Specimen& specimen) const {
-    ClassAmounts own(classes_);
+    ClassAmounts own(classes_, study_.measures.size());
     if (!image.left_out.empty()) return own;
     own.images[image.label] = 1;
     double field = 0;
@@ -182,28 +209,35 @@ class StudyMeasuring {
     if (study_.length.empty()) return own;
     constexpr double kRoundingOfArea = 1e-6;
     const double unit = std::sqrt(specimen.area_of_pixel(image));
-    const MapRegions regions = connected_regions(
-        study_.results[image.result].map_of(image),
-        std::numbers::pi * std::pow(study_.least_diameter / unit / 2, 2) - kRoundingOfArea);
-    for (std::size_t c = 0; c < classes_; ++c) own.sizes[c] = {regions, c, field, unit};
-    for (const ConnectedRegion& one : regions.regions) {
-      if (counted_.has(one.number)) write_(line_of(one, image, unit));
+    ObjectTable table = study_.results[image.result].table_of(image);
+    table.erase_smaller(std::numbers::pi * std::pow(study_.least_diameter / unit / 2, 2) -
+                        kRoundingOfArea);
+    for (std::size_t c = 0; c < classes_; ++c) own.sizes[c] = {table.shapes, c, field, unit};
+    for (std::size_t i = 0; i < table.shapes.regions.size(); ++i) {
+      const ConnectedRegion& one = table.shapes.regions[i];
+      if (!counted_.has(one.number)) continue;
+      const std::vector<double> row = columns_.row_of(table, i, image.place);
+      write_(line_of(one, image, row));
+      const double weight = study_.options.unweighted && one.weight > 0 ? 1 : one.weight;
+      for (std::size_t m = 0; m < study_.measures.size(); ++m) {
+        const StudyMeasure& measure = study_.measures[m];
+        if (measure.question && measure.number == one.number)
+          own.answers[m].add(*measure.question, columns_, row, weight);
+      }
     }
     return own;
   }
 
-  std::string line_of(const ConnectedRegion& one, const StudyImage& image, double unit) const {
+  std::string line_of(const ConnectedRegion& one, const StudyImage& image,
+                      const std::vector<double>& row) const {
     std::vector<std::string> cells{image.condition, image.specimen,
                                    study_.options.names[image.result], image.name,
                                    study_.model().classes[one.number]};
-    const Footprint& place = image.place;
-    const double area = static_cast<double>(one.area) * unit * unit;
-    for (const double value :
-         {place.x + one.x * place.pixel_width, place.y + one.y * place.pixel_height, area,
-          equivalent_diameter(area), one.largest_diameter * unit, one.corner_diameter * unit,
-          one.aspect_ratio, one.solidity, one.touches_edge ? 1.0 : 0.0, one.weight})
-      cells.push_back(value == std::floor(value) ? format_fixed(value, 0)
-                                                 : shortest_text(static_cast<float>(value)));
+    for (const double value : row)
+      cells.push_back(std::isnan(value)            ? ""
+                      : value == std::floor(value) ? format_fixed(value, 0)
+                                                   : shortest_text(static_cast<float>(value)));
+    cells.push_back(std::to_string(one.object));
     return csv_line(cells);
   }
 
@@ -215,11 +249,13 @@ class StudyMeasuring {
     for (const RegionSizes& one : amounts.sizes)
       sizes.emplace_back(one.measures(study_.options.unweighted ? 1 : HUGE_VAL))[kNumberMeasure] *=
           kMillion;
+    const double measured = std::reduce(amounts.images.begin(), amounts.images.end());
     std::vector<double> values;
     values.reserve(study_.measures.size());
     for (const StudyMeasure& one : study_.measures)
-      values.push_back(one.size ? sizes[one.number].at(*one.size)
-                                : (one.key == kShareOfArea ? areas : images)[one.number]);
+      values.push_back(one.question ? amounts.answers[values.size()].value(*one.question, measured)
+                       : one.size   ? sizes[one.number].at(*one.size)
+                                    : (one.key == kShareOfArea ? areas : images)[one.number]);
     return values;
   }
 
@@ -231,13 +267,16 @@ class StudyMeasuring {
     }
     for (std::ptrdiff_t m = std::ssize(study_.measures); m-- > 0;) {
       const auto measure = study_.measures.begin() + m;
-      if (!measure->size ||
+      if (!measure->is_of_regions() ||
           !std::ranges::all_of(rows, [m](auto* row) { return std::isnan(row->begin()[m]); }))
         continue;
       if (measure->size == kNumberMeasure && study_.options.report.empty())
         tell_note("the class " + in_quotes(study_.model().classes[measure->number]) +
                   " is mostly continuous, or too large for these images, so it has no number and "
                   "no diameters");
+      if (measure->question)
+        tell_warning("no specimen has a " + measure->words + " for " +
+                     in_quotes(study_.model().classes[measure->number]));
       study_.measures.erase(measure);
       for (std::vector<double>* row : rows) row->erase(row->begin() + m);
       for (StudyImage* image : images_) image->values.erase(image->values.begin() + m);
@@ -275,6 +314,7 @@ class StudyMeasuring {
   const CountedClasses counted_ = study_.counted();
   const std::size_t classes_ = study_.model().classes.size();
   std::vector<StudyImage*> images_;
+  ObjectColumns columns_{false, {}};
 };
 
 }  // namespace

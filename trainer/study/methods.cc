@@ -43,6 +43,7 @@ class StudyMethods {
     describe_reading();
     describe_shares();
     describe_regions();
+    describe_questions();
     describe_gaps();
     describe_test_of_maps();
     describe_count();
@@ -90,7 +91,10 @@ class StudyMethods {
       all.left_out += one.left_out;
       all.unfamiliar += one.unfamiliar;
     }
-    say("The classifier of " + listed_in_words(study_.model().classes) + " was applied to " +
+    say((study_.model().separated.by == Separated::By::masks
+             ? "There were masks for "
+             : "The classifier of " + listed_in_words(study_.model().classes) +
+                   " was applied to ") +
         listed_in_words(parts) + ", and the study was evaluated with libfrag " FRAG_VERSION ".");
     const auto was = [&](std::size_t count) {
       return count_of(count, unit) + (count == 1 ? " was" : " were");
@@ -122,7 +126,7 @@ class StudyMethods {
     if (study_.pixel_sizes().front() > 0)
       say("The pixels of the images were " + stated + " wide" +
           (mapped == stated ? "." : ", and were scaled to " + mapped + " for the classifier."));
-    if (study_.has_oblong_pixels && measures_.back()->size)
+    if (study_.has_oblong_pixels && measures_.back()->is_of_regions())
       say("Some files stated pixels that were not square, which were measured as squares.");
     if (study_.mixes_scales())
       say("Images of different magnifications were pooled within a specimen.");
@@ -155,20 +159,55 @@ class StudyMethods {
     if (reports(kShareOfArea))
       say("The area fraction of a class in a specimen is its area in all images of that specimen, "
           "divided by their measured area.");
-    if (!study_.options.leave_out.empty() && (!measures_.front()->size || reports("number")))
+    if (!study_.options.leave_out.empty() &&
+        (!measures_.front()->is_of_regions() || reports("number")))
       say("The total leaves out what was classified as " +
           listed_in_words(study_.options.leave_out) + ".");
   }
 
+  void describe_separation() {
+    const Separated& separated = study_.model().separated;
+    const std::string least = "an equivalent circular diameter of at least " +
+                              shown_number(study_.least_diameter) + " " +
+                              (study_.length == "um" ? kMicrometres : "pixels");
+    if (!separated)
+      return say("Regions are 8-connected pixels of one class, with " + least +
+                 "; objects that touch were not separated.");
+    if (separated.by == Separated::By::shape)
+      say("Objects of " + listed_in_words(separated.classes) +
+          " that touch were separated by a watershed on their smoothed distance from the other "
+          "classes, and those below 10 pixels were dropped.");
+    say("Each object is a region" + (study_.least_diameter > 0 ? " if it has " + least : "") + ".");
+  }
+
+  void describe_questions() {
+    std::set<std::string> of_levels;
+    for (const StudyMeasure* one : measures_) {
+      if (one->question && one->question->is_of_levels()) of_levels.insert("the " + one->words);
+    }
+    if (reports(ObjectQuestion().key()))
+      say("The count per image includes the objects at the edge.");
+    if (of_levels.empty()) return;
+    say("The raw levels of each channel were averaged within each region (mean), and in a ring "
+        "of " +
+        std::to_string(json_get_or(study_.model().options, "ring", kUsualRing, "the options")) +
+        " pixels that began 1 pixel outside it and left out its neighbours (ring); the ratio is "
+        "mean / ring, and no background was subtracted.");
+    say("For each specimen, " + listed_in_words({of_levels.begin(), of_levels.end()}) +
+        (of_levels.size() > 1 ? " were" : " was") +
+        " taken over all its regions, also those at the edge.");
+  }
+
   void describe_regions() {
-    if (std::ranges::any_of(measures_, [](const StudyMeasure* one) {
-          return one->size && one->size != kInterceptMeasure;
-        })) {
-      say("Regions are 8-connected pixels of one class, with an equivalent circular diameter of at "
-          "least " +
-          shown_number(study_.least_diameter) + " " +
-          (study_.length == "um" ? kMicrometres : "pixels") +
-          "; objects that touch were not separated.");
+    const auto is_of_shapes = [](const StudyMeasure* one) {
+      const auto& asked = one->question;
+      return asked ? asked->kind != ObjectQuestion::Kind::count && !asked->is_of_levels()
+                   : one->size && one->size != kInterceptMeasure;
+    };
+    if (std::ranges::any_of(
+            measures_, [&](const StudyMeasure* one) { return one->question || is_of_shapes(one); }))
+      describe_separation();
+    if (std::ranges::any_of(measures_, is_of_shapes)) {
       study_.options.unweighted
           ? say("Regions at the edge of the field were excluded, without a correction for that.")
           : say("Regions at the edge of the field were excluded, and the others were weighted by "
@@ -215,12 +254,17 @@ class StudyMethods {
   void describe_test_of_maps() {
     if (!study_.has_maps()) return;
     const Json& verdict = study_.model().verdict;
-    if (study_.is_tested && verdict.value("mean_iou", Json()).is_number())
+    if (study_.is_tested && verdict.value("average_precision", Json()).is_number()) {
+      say("On held-out images, the objects had an average precision of " +
+          format_fixed(verdict["average_precision"].get<double>(), 2) + " at an IoU of 0.5.");
+    } else if (study_.is_tested && verdict.value("mean_iou", Json()).is_number()) {
       say("On the labelled pixels of held-out images, the maps had a mean IoU of " +
           format_fixed(verdict["mean_iou"].get<double>(), 2) + ".");
+    }
     std::vector<std::string> errors, tests, missed, untested;
     for (const StudyMeasure* one : measures_) {
       const std::string name = name_of_class(*one), words = "the " + one->words + " of " + name;
+      if (one->question) continue;
       if (!one->size) {
         if (!one->deviation.empty()) errors.push_back(one->deviation + " for " + name);
       } else if (!study_.options.report.empty() || one->size == kNumberMeasure ||
@@ -265,8 +309,8 @@ class StudyMethods {
     for (const StudyMeasure* one : measures_) {
       for (const StudyEstimate& mean : one->means) {
         has_any = has_any || mean.interval;
-        is_cut = is_cut || (mean.interval &&
-                            (mean.interval->low == 0 || (!one->size && mean.interval->high == 1)));
+        is_cut = is_cut || (mean.interval && (mean.interval->low == 0 ||
+                                              (one->is_share() && mean.interval->high == 1)));
       }
       for (std::size_t i = 0; i < one->differences.size(); ++i) {
         has_untested = has_untested || !one->differences[i].interval;
@@ -281,7 +325,7 @@ class StudyMethods {
     say("The specimen is the statistical unit. Means over at least three specimens have 95 % "
         "confidence intervals by Student's t" +
         std::string(!is_cut ? "."
-                    : measures_.front()->size
+                    : std::ranges::none_of(measures_, &StudyMeasure::is_share)
                         ? ", which were cut off at 0."
                         : ", which were cut off at 0, and for shares at 100 %."));
     if (!tests.empty()) describe_comparisons(tests);
@@ -294,7 +338,7 @@ class StudyMethods {
           (tests.empty() ? "." : ", and its p-value was raised to match."));
     if (!is_corrected()) {
       say("The intervals do not include systematic errors of the classifier.");
-    } else if (measures_.back()->size) {
+    } else if (measures_.back()->is_of_regions()) {
       say("The intervals of numbers and sizes do not include systematic errors of the classifier.");
     }
   }

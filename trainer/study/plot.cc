@@ -104,7 +104,8 @@ class StudyPlot {
       for (std::size_t c = 0; c < study_.conditions.size(); ++c) draw_condition(c, panels[i]);
     }
     return drawing_.finish(
-        name, join(titles, ". ") + ". " + explanation(!study_.measures[panels.front()].size),
+        name,
+        join(titles, ". ") + ". " + explanation(!study_.measures[panels.front()].is_of_regions()),
         width * static_cast<double>(across), top + kPanelHeight * static_cast<double>(rows));
   }
 
@@ -309,8 +310,14 @@ std::vector<Figure> plots_of_study(const Study& study) {
   MeasureKind chosen;
   for (const MeasureKind& kind : kinds_of_measures(study)) {
     chosen.insert(chosen.end(), kind.begin(), kind.end());
-    const std::string name =
-        plots.empty() ? "plot.svg" : "plot-" + study.measures[kind.front()].key + ".svg";
+    std::string key = study.measures[kind.front()].key;  // it may have the name of a channel
+    std::ranges::replace_if(
+        key,
+        [](char one) {
+          return std::string_view("/\\:*?\"<>| ").find(one) != std::string_view::npos;
+        },
+        '_');
+    const std::string name = plots.empty() ? "plot.svg" : "plot-" + key + ".svg";
     if (study.options.report.empty()) plots.push_back(StudyPlot(study).draw(name, kind));
   }
   if (plots.empty()) plots.push_back(StudyPlot(study).draw("plot.svg", chosen));

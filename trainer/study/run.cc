@@ -7,6 +7,7 @@
 #include "libfrag/base/file_lock.h"
 #include "libfrag/base/notice.h"
 #include "libfrag/base/own_folder.h"
+#include "libfrag/base/presence.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/encode.h"
 #include "trainer/study/comparing.h"
@@ -32,6 +33,13 @@ void remove_outdated(const std::filesystem::path& folder, const Json& written) {
   std::vector<std::string> names{kStudyRegions, "differences.csv", "figure.png", "plot-share.svg"};
   for (const SizeMeasure& one : kSizeMeasures)
     names.push_back(std::string("plot-") + one.key + ".svg");
+  for (const std::filesystem::path& file : entries_of(folder)) {
+    const std::string name = file.filename();
+    if (name.ends_with(".svg") &&
+        (name.starts_with("plot-median_") || name.starts_with("plot-above_") ||
+         name == "plot-count_per_image.svg"))
+      names.push_back(name);
+  }
   for (const std::string& name : names) {
     if (std::ranges::count(written, Json(name)) == 0) remove(folder / name);
   }

@@ -13,6 +13,7 @@
 #include "trainer/evaluation/metrics/region_sizes.h"
 #include "trainer/evaluation/point_count/point_count.h"
 #include "trainer/model/predict/result_folder.h"
+#include "trainer/study/object_measures.h"
 #include "trainer/study/statistics.h"
 
 namespace frag::trainer::studies {
@@ -22,7 +23,7 @@ struct StudyOptions {
   std::vector<std::string> results, names;
   std::filesystem::path folder, table;
   std::string specimen, condition, columns, reference, title, within, axis;
-  std::vector<std::string> leave_out, exclude, factors, order, rename, report;
+  std::vector<std::string> leave_out, exclude, factors, order, rename, report, median, above;
   bool paired = false, unweighted = false, show_images = false;
   double min_diameter = 0, margin = 2;
   std::size_t points = 0;
@@ -113,20 +114,26 @@ struct StudyDifference : StudyEstimate {
 
 // One quantity of one class.
 struct StudyMeasure {
-  std::string key;  // kShareOfArea, kShareOfImages, or one of kSizeMeasures
+  std::string key;  // kShareOfArea, kShareOfImages, one of kSizeMeasures, or that of a question
   std::string words;
-  std::size_t number;                  // of the class
-  std::string unit{};                  // as in the titles of columns; empty for a share or a ratio
-  std::optional<std::size_t> size{};   // its place in kSizeMeasures
-  double indented = 0;                 // as in RegionSizes; the most in any condition
-  bool has_heavy_weights = false;      // that decide it in any condition
-  std::size_t lacking = 0;             // measured specimens without a value
-  bool is_reported = true;             // in plots, warnings and Methods
-  std::vector<StudyEstimate> means{};  // by condition
+  std::size_t number;                 // of the class
+  std::string unit{};                 // as in the titles of columns; empty for a share or a ratio
+  std::optional<std::size_t> size{};  // its place in kSizeMeasures
+  std::optional<ObjectQuestion> question{};    // instead of that
+  double saturated = 0, without_value = 0;     // as in ObjectAnswers; the most in any condition
+  double indented = 0;                         // as in RegionSizes; the most in any condition
+  bool has_heavy_weights = false;              // that decide it in any condition
+  std::size_t lacking = 0;                     // measured specimens without a value
+  bool is_reported = true;                     // in plots, warnings and Methods
+  std::vector<StudyEstimate> means{};          // by condition
   std::vector<StudyDifference> differences{};  // by comparison
   std::string verdict = "untested";            // as SizeVerdict::grade(), or "corrected"
   std::string reason{};
   std::string deviation{};  // from held-out masks: as SizeVerdict::deviation(), or in points
+
+  // The others are the shares of the classes, which come first.
+  bool is_of_regions() const { return size || question; }
+  bool is_share() const { return question ? question->kind == ObjectQuestion::Kind::above : !size; }
 };
 inline constexpr const char *kShareOfArea = "share", *kShareOfImages = "image_share";
 
@@ -152,6 +159,10 @@ struct Study {
 
   const MeasuredResult& model() const { return results.front(); }
   bool has_maps() const { return model().has_maps(); }
+  // Whether that class counts, and has objects or regions.
+  bool has_regions_of(std::size_t number) const {
+    return counted().has(number) && model().separated.has(model().classes[number]);
+  }
   CountedClasses counted() const { return {model().classes, options.leave_out}; }
   // Of the measured images of one condition, or of all; ascending, each once, and 0 for unknown.
   std::vector<double> pixel_sizes(PixelSizeOf size = &StudyImage::pixel_of_map,

@@ -38,11 +38,10 @@ void put_estimate(Json& row, const char* key, const StudyEstimate& estimate) {
 void put_counts(Json& row, const Study& study, const std::vector<RegionCount>& counts,
                 bool is_measured) {
   if (study.length.empty()) return;
-  const CountedClasses counted = study.counted();
   for (const auto& [key, count] :
        {std::pair{"count", &RegionCount::all}, {"count_at_edge", &RegionCount::at_edge}}) {
     for (std::size_t c = 0; c < counts.size(); ++c) {
-      if (counted.has(c))
+      if (study.has_regions_of(c))
         row[key][study.model().classes[c]] = is_measured ? Json(counts[c].*count) : Json();
     }
   }
@@ -74,7 +73,7 @@ Json row_of_specimen(const Study& study, const Condition& condition, std::size_t
               {"uncorrected", Json::array()}});
   for (std::size_t m = 0; m < study.measures.size(); ++m) {
     row["values"].push_back(number_of_study(condition.values[m].values[i]));
-    if (study.count.corrects && !study.measures[m].size)
+    if (study.count.corrects && !study.measures[m].is_of_regions())
       row["uncorrected"].push_back(number_of_study(specimen.mapped[m]));
   }
   put_counts(row, study, specimen.counts, specimen.images > 0);

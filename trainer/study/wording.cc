@@ -26,6 +26,7 @@ std::string title_of_measure(const Study& study, const StudyMeasure& measure) {
   const bool is_of_whole = !measure.size || measure.size == kNumberMeasure;
   std::string title = measure.words;
   title[0] = static_cast<char>(std::toupper(title[0]));
+  if (measure.question) return title + (measure.is_share() ? " (%)" : "");
   if (measure.size == kNumberMeasure)
     title = measure.unit == "per_mm2" ? "Number per mm\u00b2" : "Number per megapixel";
   if (is_of_whole && !left_out.empty()) {
@@ -125,7 +126,7 @@ std::vector<std::vector<std::string>> rows_of_measure(const Study& study,
 }
 
 std::string advice_on_points(const Study& study) {
-  if (!study.has_maps()) return "";
+  if (!study.has_maps() || (study.model().separated && study.count.drawn == 0)) return "";
   const StudyCount& count = study.count;
   const std::string aim = "the mean of each condition uncertain by \u00b1" +
                           shortest_text(static_cast<float>(study.options.margin)) +

@@ -15,7 +15,7 @@ inline constexpr const char* kMicrometres = "\u00b5m";
 // As "Area fraction (%)". Shares are shown as percentages.
 std::string title_of_measure(const Study& study, const StudyMeasure& measure);
 inline double shown_factor(const StudyMeasure& measure) {
-  return measure.size ? 1 : 100;
+  return measure.is_share() ? 100 : 1;
 }
 // With at least three significant digits.
 std::string shown_number(double value);
@@ -37,7 +37,7 @@ std::vector<MeasureKind> kinds_of_measures(const Study& study);
 std::vector<std::vector<std::string>> rows_of_measure(const Study& study,
                                                       const StudyMeasure& measure);
 
-// Empty without maps.
+// Empty without maps, and for a study of objects without points.
 std::string advice_on_points(const Study& study);
 // For the terminal.
 std::string summary_of_study(const Study& study);

@@ -1,0 +1,34 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Measures the objects that another program has found."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+from typing import Any
+
+from . import _fragtrain
+from .dataset import Path
+from .events import Listener
+
+
+def measure(
+    images: Path | Sequence[Path],
+    masks: str,
+    *,
+    objects: Path | None = None,
+    result: Path | None = None,
+    on_event: Listener | None = None,
+    **options: object,
+) -> list[dict[str, Any]]:
+    """Measures numbered masks, as from Cellpose or StarDist, and returns a row for each image.
+
+    images: files or folders.
+    masks: the mask of each image, as in "{dir}/{stem}_cp_masks.png".
+    objects: a table to write, with a row for each object.
+    result: a folder to write for study().
+    options: the others of `fragtrain measure`, such as pixel_size=0.65 or ring=5.
+    """
+    places = [images] if isinstance(images, (str, os.PathLike)) else images
+    words = _fragtrain.options({"masks": masks, "objects": objects, "result": result, **options})
+    return list(_fragtrain.run("measure", [*words, "--", *places], on_event)["images"])

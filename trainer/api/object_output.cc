@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/api/object_output.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <cmath>
+#include <utility>
+
+#include "libfrag/base/events.h"
+#include "libfrag/base/formats/csv_text.h"
+#include "libfrag/base/option_names.h"
+#include "libfrag/base/stop.h"
+#include "libfrag/base/text.h"
+#include "trainer/api/checked_call.h"
+#include "trainer/evaluation/metrics/region_sizes.h"
+
+namespace frag::trainer {
+namespace {
+
+std::string cell_of_number(double value) {
+  if (std::isnan(value)) return "";
+  std::array<char, 32> text{};
+  return {text.data(),
+          std::to_chars(text.begin(), text.end(), value, std::chars_format::general, 12).ptr};
+}
+
+PictureRemark remark_on_cut(const Picture& picture, const std::vector<Box>& cut) {
+  const Footprint place = picture.footprint.value_or(Footprint());
+  const Box& first = cut.front();
+  return {{"cut_objects",
+           count_of(cut.size(), "object") + " may be cut, because separating looks only " +
+               format_count(Separation().last_margin) + " px beyond its squares; the first is at " +
+               format_fixed(place.x + static_cast<double>(first.x) * place.pixel_width, 0) + ", " +
+               format_fixed(place.y + static_cast<double>(first.y) * place.pixel_height, 0),
+           {"for such large objects, use images with a lower magnification"}},
+          true};
+}
+
+}  // namespace
+
+std::string with_cell(std::string line, const std::string& cell) {
+  return line.insert(line.size() - 1, "," + cell);
+}
+
+ObjectOutput::ObjectOutput(const ModelCard& card, const PredictOptions& options,
+                           Separated separated)
+    : card_(card), options_(options), separated_(std::move(separated)), all_(card.classes.size()) {
+  require_range("--ring", options.ring, 1, kWidestRing);
+  warn_of_unused({{"--ring", options.ring != kUsualRing && options.objects_table.empty() &&
+                                 options.result_folder.empty()}},
+                 "only " + spelled("--objects") + " and " + spelled("--result") + " have levels");
+  for (std::size_t c = 0; separated_ && c < card.classes.size(); ++c) {
+    if (separated_.has(card.classes[c])) counted_.push_back(c);
+  }
+  if (!options.objects_table.empty() && options.part.empty()) file_.emplace(options.objects_table);
+}
+
+ObjectTable ObjectOutput::measure(const Picture& picture, PixelMap& map,
+                                  ImageOutcome& outcome) const {
+  if (separated_ && !map.objects) {
+    SeparatedObjects found = separate_objects(
+        map.labels, separation_for(card_, separated_, map.depths ? &*map.depths : nullptr));
+    if (!found.cut.empty()) outcome.remarks.push_back(remark_on_cut(picture, found.cut));
+    map.objects = std::move(found.objects);
+    map.depths.reset();
+  }
+  const ObjectMap* objects = map.objects ? &*map.objects : nullptr;
+  if (objects != nullptr) outcome.more.set("counts", counts_of(*objects, card_.classes.size()));
+  if (!file_ && options_.result_folder.empty())
+    return objects != nullptr && !options_.outline_folder.empty()
+               ? ObjectTable{measure_shapes(*objects, map.labels)}
+               : ObjectTable();
+  std::vector<PictureRemark> remarks;
+  ObjectTable table = measure_objects(picture, map.labels, objects, options_.ring, remarks);
+  // Whoever has asked for neither objects nor their table learns from a study what its levels lack.
+  if (file_ || separated_) std::ranges::move(remarks, std::back_inserter(outcome.remarks));
+  if (!file_) return table;
+  const Footprint place = picture.footprint.value_or(Footprint());
+  outcome.more.blobs["table"] = table.bytes();
+  outcome.more.set<double>("place", {place.x, place.y, place.pixel_width, place.pixel_height,
+                                     place.micrometres_per_pixel});
+  return table;
+}
+
+void ObjectOutput::add(ImageOutcome& outcome) {
+  Prediction& made = outcome.prediction;
+  made.counts = outcome.more.get<std::uint64_t>("counts");
+  for (std::size_t c = 0; c < made.counts.size(); ++c) all_.at(c) += made.counts[c];
+  if (!file_) return;
+  const auto place = outcome.more.get<double>("place");
+  tables_.push_back({made.name,
+                     made.group,
+                     std::move(outcome.more.blobs.at("table")),
+                     {place.at(0), place.at(1), place.at(2), place.at(3), place.at(4)}});
+}
+
+void ObjectOutput::finish() {
+  if (!file_) return;
+  const auto has_size = [](const TableOfImage& one) { return one.place.micrometres_per_pixel > 0; };
+  const bool in_micrometres = !tables_.empty() && std::ranges::all_of(tables_, has_size);
+  if (!in_micrometres && std::ranges::any_of(tables_, has_size))
+    tell_warning({"no_pixel_size",
+                  "only some images have a pixel size, so " + options_.objects_table.string() +
+                      " has lengths in pixels",
+                  {"give the size of the others with {}", {{"default-pixel-size"}}}});
+  const auto table_of = [this](const TableOfImage& one) {
+    return ObjectTable::from_bytes(one.table, card_.classes.size());
+  };
+  ObjectColumns columns(in_micrometres, {});
+  for (const TableOfImage& one : tables_) columns.add_channels(table_of(one).channels);
+  std::vector<std::string> cells{"image", "group", "object", "class"};
+  cells.insert(cells.end(), columns.titles().begin(), columns.titles().end());
+  file_->write(csv_line(cells));
+  for (const TableOfImage& image : tables_) {
+    throw_if_stopped();
+    ObjectTable table = table_of(image);
+    if (!separated_) table.erase_smaller(kLeastRegionArea);
+    for (std::size_t row = 0; row < table.shapes.regions.size(); ++row) {
+      const ConnectedRegion& one = table.shapes.regions[row];
+      const std::string& name = card_.classes[one.number];
+      if (std::ranges::count(options_.leave_out, name) > 0) continue;
+      cells = {image.name, image.group, std::to_string(one.object), name};
+      for (const double value : columns.row_of(table, row, image.place))
+        cells.push_back(cell_of_number(value));
+      file_->write(csv_line(cells));
+    }
+  }
+  file_->commit();
+}
+
+std::string ObjectOutput::header_with_counts(std::string line) const {
+  for (const std::size_t c : counted_)
+    line.replace(line.size() - 1, 1, "," + csv_line({"count_" + card_.classes[c]}));
+  return line;
+}
+
+std::string ObjectOutput::line_with_counts(std::string line,
+                                           const std::vector<std::uint64_t>& counts) const {
+  for (const std::size_t c : counted_)
+    line = with_cell(std::move(line), std::to_string(counts.at(c)));
+  return line;
+}
+
+Json ObjectOutput::json_with_counts(Json row, const std::vector<std::uint64_t>& counts) const {
+  for (const std::size_t c : counted_) row["counts"][card_.classes[c]] = counts.at(c);
+  return row;
+}
+
+std::string ObjectOutput::summary() const {
+  std::vector<std::string> parts;
+  parts.reserve(counted_.size());
+  for (const std::size_t c : counted_)
+    parts.push_back(count_of(all_[c], "object") +
+                    (counted_.size() > 1 ? " of " + card_.classes[c] : ""));
+  return parts.empty() ? "" : "; " + join(parts, ", ");
+}
+
+}  // namespace frag::trainer
