@@ -222,7 +222,8 @@ std::vector<TrainKey> table() {
        .value = text(&S::augment),
        .help = "Random changes to each fragment: none, or a comma-separated list of mirror, "
                "alternate (mirror every second time), turns (quarter turns and mirroring), rotate "
-               "(any angle), shift (by up to 2 px), light, contrast (widely, as microscopes "
+               "(any angle), zoom (with rotate, for a U-Net), shift (by up to 2 px), light, "
+               "contrast (widely, as microscopes "
                "differ), blur, "
                "noise, degrade (strong blur or noise for some), colour (each channel's density), "
                "stain (mixes them, as laboratories differ) "

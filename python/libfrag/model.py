@@ -187,6 +187,10 @@ class Model:
             "features": bool(features),
             "thumbnails": SHOWN_IMAGES if in_notebook() else 0,
         }
+        has_objects = self.unit == "object" or "separate" in options
+        if value_range and ("objects" in options or (has_objects and "result" in options)):
+            problem = "with value_range, the levels of objects are measured from 0 to 65535"
+            warnings.warn(f"{problem}; for raw levels, give uint8 or uint16", stacklevel=2)
         if "map" in options:
             raise Error('give maps=True for arrays, or map_folder="maps" for files', "usage")
         passed = {"pixel_size": pixel_size, "map": map_folder, **options}

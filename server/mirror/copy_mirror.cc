@@ -54,8 +54,8 @@ CopyMirror::CopyMirror(std::string aggregator, const MirrorOptions& options)
     const auto pixels = [copy](std::uint32_t source) {
       return copy->noting_failure([&] { return copy->renderer.pixels(source); });
     };
-    const auto mask = [copy](FragmentId id, const TileView& view) {
-      return copy->noting_failure([&] { return copy->masks.render(id, view); });
+    const auto mask = [copy](FragmentId id, const TileView& view, bool depths) {
+      return copy->noting_failure([&] { return copy->masks.render(id, view, depths); });
     };
     return batches_answer({copy->access->catalog(), draw, pixels, mask}, gate_, request);
   });

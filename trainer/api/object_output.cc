@@ -63,6 +63,8 @@ ObjectTable ObjectOutput::measure(const Picture& picture, PixelMap& map,
         map.labels, separation_for(card_, separated_, map.depths ? &*map.depths : nullptr));
     if (!found.cut.empty()) outcome.remarks.push_back(remark_on_cut(picture, found.cut));
     map.objects = std::move(found.objects);
+    if (separated_.by == Separated::By::shape && counted_.size() > 1)
+      remark_on_lost(map, outcome.remarks);
     map.depths.reset();
   }
   const ObjectMap* objects = map.objects ? &*map.objects : nullptr;
@@ -81,6 +83,22 @@ ObjectTable ObjectOutput::measure(const Picture& picture, PixelMap& map,
   outcome.more.set<double>("place", {place.x, place.y, place.pixel_width, place.pixel_height,
                                      place.micrometres_per_pixel});
   return table;
+}
+
+// Such as the nuclei within their cells.
+void ObjectOutput::remark_on_lost(const PixelMap& map, std::vector<PictureRemark>& remarks) const {
+  std::vector<std::uint64_t> areas(card_.classes.size());
+  for (const MapObject& one : map.objects.value().objects())
+    areas[one.class_number] += static_cast<std::uint64_t>(one.area);
+  for (const std::size_t c : counted_) {
+    if (2 * areas[c] >= map.pixels[c]) continue;
+    remarks.push_back(
+        {{"joined_classes",
+          "most pixels of " + card_.classes[c] +
+              " have become parts of other objects, because the classes are separated together",
+          {"to count it, give only {}", {{"separate", card_.classes[c]}}}},
+         true});
+  }
 }
 
 void ObjectOutput::add(ImageOutcome& outcome) {
@@ -107,8 +125,12 @@ void ObjectOutput::finish() {
   const auto table_of = [this](const TableOfImage& one) {
     return ObjectTable::from_bytes(one.table, card_.classes.size());
   };
-  ObjectColumns columns(in_micrometres, {});
-  for (const TableOfImage& one : tables_) columns.add_channels(table_of(one).channels);
+  ObjectColumns columns(in_micrometres);
+  for (const TableOfImage& one : tables_) columns.add(table_of(one));
+  if (columns.mixes_bits())
+    tell_warning({"mixed_bits",
+                  "some images have 8 bits and others 16, so only the ratios of their levels can "
+                  "be compared"});
   std::vector<std::string> cells{"image", "group", "object", "class"};
   cells.insert(cells.end(), columns.titles().begin(), columns.titles().end());
   file_->write(csv_line(cells));

@@ -43,6 +43,8 @@ class ObjectOutput {
     Footprint place;
   };
 
+  void remark_on_lost(const PixelMap& map, std::vector<PictureRemark>& remarks) const;
+
   const ModelCard& card_;
   const PredictOptions& options_;
   const Separated separated_;

@@ -2,6 +2,7 @@
 #include "trainer/api/predict_input.h"
 
 #include <algorithm>
+#include <map>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
@@ -84,6 +85,25 @@ std::string marks_of_files(const PictureOrigin& origin) {
   return marks;
 }
 
+void require_own_masks(const std::string& pattern,
+                       std::span<const std::unique_ptr<PictureSource>> sources) {
+  std::map<std::filesystem::path, PictureOrigin> owners;
+  for (const auto& source : sources) {
+    for (std::size_t i = 0; i < source->size(); ++i) {
+      const PictureOrigin own = source->origin(i);
+      const std::filesystem::path mask =
+          sidecar_of(pattern, own.name, own.files.empty() ? "" : own.files.front());
+      const auto [other, is_new] = owners.emplace(weakly_canonical(mask), own);
+      if (is_new || !exists(mask) || (!own.files.empty() && other->second.files == own.files))
+        continue;
+      throw Error(Errc::usage,
+                  other->second.name + " and " + own.name + " would both have the mask " +
+                      mask.string() + "; give " + spelled("--masks") +
+                      " a pattern that tells them apart, as in 'masks/{dir}/{stem}.tif'");
+    }
+  }
+}
+
 Notice withdrawn_notice() {
   return {kWithdrawnImages,
           "it was withdrawn from one of your datasets",
@@ -132,6 +152,7 @@ PredictReader::PredictReader(const ModelCard& card, const PredictInput& input,
     rules.recipe.channel_files = channel_marks_of(options.channel_files);
   for (const std::string& place : input.places) sources_.push_back(open_pictures(place, rules));
   if (!input.images.empty()) sources_.push_back(pictures_in_memory(input.images, rules));
+  if (!input.masks.empty()) require_own_masks(input.masks, sources_);
 
   if (options.pixel_size > 0 && input.masks.empty() &&
       (!rules.trained.pixel_sizes || (rules.trained.tile == 0 && !card.views.of_tiles))) {

@@ -14,6 +14,7 @@
 #include "trainer/api/maps_in_memory.h"
 #include "trainer/api/object_output.h"
 #include "trainer/api/predictions.h"
+#include "trainer/evaluation/verdict/object_measures.h"
 #include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/model/objects/given_masks.h"
 #include "trainer/model/pixels/pixel_parcels.h"
@@ -288,9 +289,11 @@ class PixelPrediction final : public PredictRun {
 
   static void remark_on_objects(const Verdict& verdict) {
     if (!verdict.objects) tell_remark({"this model's counts and sizes are untested", true});
-    if (verdict.warns_of("count") || verdict.warns_of("sizes"))
+    if (verdict.warns_of("scarce")) tell_remark({"some classes of this model are untested", true});
+    if (of_objects::are_unreliable(verdict))
       tell_remark(
-          {"in its test, this model's counts or sizes were off by more than 10 %; see its report",
+          {"in its test, this model made many mistakes, or its counts or sizes were off by more "
+           "than 10 %; see its report",
            true});
   }
 

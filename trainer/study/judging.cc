@@ -10,6 +10,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "trainer/evaluation/verdict/object_measures.h"
 #include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/evaluation/verdict/wording.h"
 #include "trainer/model/predict/prediction.h"
@@ -61,8 +62,7 @@ void judge_objects(StudyMeasure& measure, const Verdict& verdict, const SizeVerd
         "no masks test this column itself; for the D50 of the objects, " + measure.reason;
     measure.deviation.clear();
   }
-  if (!verdict.warns_of("count") && !verdict.warns_of("sizes") && !verdict.warns_of("classes"))
-    return;
+  if (!of_objects::are_unreliable(verdict)) return;
   if (measure.verdict == "good") measure.verdict = "doubtful";
   measure.reason += "; the model's verdict warns of its objects";
 }
@@ -160,6 +160,8 @@ void add_doubts(StudyMeasure& measure, const Study& study) {
   doubt(measure.without_value > kNoticeableObjects,
         "up to " + percent_text(measure.without_value) +
             " of the objects of a condition have no value");
+  doubt(measure.key == ObjectQuestion().key() && study.mixes_fields,
+        "the images differ in their area");
   doubt(measure.has_heavy_weights, "the weights of large regions decide it");
   const std::string recount = study.count.corrects ? recount_of(study, measure.number) : "";
   doubt(!recount.empty(), recount);
@@ -213,6 +215,12 @@ void judge_measures(Study& study) {
                   "in some specimens, the class is continuous or has no whole region, so these "
                   "means are those of the others: " +
                       list});
+  const auto is_count = [](const StudyMeasure& one) { return one.key == ObjectQuestion().key(); };
+  if (study.mixes_fields && !list_of_measures(study, is_count).empty())
+    tell_warning(
+        {"mixed_fields",
+         "the images differ in their measured area, so their counts differ for that reason too",
+         {"compare the number per area instead"}});
   const auto is_saturated = [](const StudyMeasure& one) {
     return one.saturated > kNoticeableObjects;
   };

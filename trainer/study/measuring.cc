@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <numbers>
 #include <numeric>
+#include <set>
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/formats/csv_text.h"
@@ -41,6 +42,7 @@ struct ClassAmounts {
   std::vector<double> images, areas;
   std::vector<RegionSizes> sizes;
   std::vector<ObjectAnswers> answers;  // by measure
+  double field = 0;                    // of one image
 };
 
 class StudyMeasuring {
@@ -57,6 +59,7 @@ class StudyMeasuring {
   void run() {
     choose_length();
     list_measures();
+    std::set<double> fields;
     Progress progress("measure", images_.size(), "images");
     for (Condition& condition : study_.conditions) {
       ClassAmounts of_condition(classes_, study_.measures.size());
@@ -66,17 +69,27 @@ class StudyMeasuring {
           throw_if_stopped();
           const ClassAmounts own = amounts_of(image, specimen);
           image.values = values_of(own);
+          std::ranges::replace(image.values, HUGE_VAL, NAN);
+          if (own.field > 0) fields.insert(own.field);
           image.counts = own.counts();
           sum.add(own);
           progress.add(1);
         }
         specimen.areas = sum.areas;
         specimen.mapped = values_of(sum);
+        if (std::ranges::count(specimen.mapped, HUGE_VAL) > 0)
+          throw Error(
+              Errc::bad_input,
+              "most rings of " + in_quotes(specimen.name) +
+                  " are black, so the median of a ratio is infinite; compare a mean, or use " +
+                  spelled("--above"));
         specimen.counts = sum.counts();
         of_condition.add(sum);
       }
       find_doubts(of_condition);
     }
+    constexpr double kOtherField = 1.1;
+    study_.mixes_fields = !fields.empty() && *fields.rbegin() > kOtherField * *fields.begin();
     drop_empty_measures();
     choose_reported();
     for (Condition& condition : study_.conditions) collect(condition);
@@ -149,11 +162,10 @@ class StudyMeasuring {
                             : study_.model().separated      ? 0
                                                        : equivalent_diameter(kLeastRegionArea) *
                                                              (sizes.back() > 0 ? sizes.back() : 1);
-    columns_ = ObjectColumns(study_.length == "um", {});
+    columns_ = ObjectColumns(study_.length == "um");
     for (const StudyImage* one : images_) {
       const MeasuredResult& result = study_.results[one->result];
-      if (one->left_out.empty() && result.has_tables)
-        columns_.add_channels(result.table_of(*one).channels);
+      if (one->left_out.empty() && result.has_tables) columns_.add(result.table_of(*one));
     }
     std::vector<std::string> cells{"condition", "specimen", "result", "image", "class"};
     cells.insert(cells.end(), columns_.titles().begin(), columns_.titles().end());
@@ -168,6 +180,13 @@ class StudyMeasuring {
                                    " need maps of pixels or objects, with square pixels whose size "
                                    "is known in all images or in none");
     std::vector<ObjectQuestion> all = questions_about(columns_, options.median, options.above);
+    for (const ObjectQuestion& one : all) {
+      if (!columns_.mixes_bits() || !one.is_of_levels() || one.title.starts_with("ratio_"))
+        continue;
+      throw Error(Errc::bad_input,
+                  "some images have 8 bits and others 16, so " + one.title +
+                      " cannot be compared; save all images alike, or compare a ratio");
+    }
     if (study_.model().separated && !study_.length.empty()) all.emplace(all.begin());
     return all;
   }
@@ -209,6 +228,7 @@ class StudyMeasuring {
     if (study_.length.empty()) return own;
     constexpr double kRoundingOfArea = 1e-6;
     const double unit = std::sqrt(specimen.area_of_pixel(image));
+    own.field = field * unit * unit;
     ObjectTable table = study_.results[image.result].table_of(image);
     table.erase_smaller(std::numbers::pi * std::pow(study_.least_diameter / unit / 2, 2) -
                         kRoundingOfArea);
@@ -314,7 +334,7 @@ class StudyMeasuring {
   const CountedClasses counted_ = study_.counted();
   const std::size_t classes_ = study_.model().classes.size();
   std::vector<StudyImage*> images_;
-  ObjectColumns columns_{false, {}};
+  ObjectColumns columns_{false};
 };
 
 }  // namespace

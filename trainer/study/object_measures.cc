@@ -102,9 +102,7 @@ double ObjectAnswers::value(const ObjectQuestion& question, double images) const
   std::ranges::sort(sorted);
   auto middle = sorted.begin();
   while ((below += middle->second) < whole / 2) ++middle;
-  const double median =
-      below == whole / 2 ? (middle[0].first + middle[1].first) / 2 : middle->first;
-  return std::isfinite(median) ? median : NAN;
+  return below == whole / 2 ? (middle[0].first + middle[1].first) / 2 : middle->first;
 }
 
 }  // namespace frag::trainer::studies

@@ -154,6 +154,7 @@ struct Study {
   double least_diameter = 0;  // of a region
   StudyCount count{};
   bool has_oblong_pixels = false;       // in any image that counts
+  bool mixes_fields = false;            // the measured areas of these differ by over a tenth
   bool is_tested = false;               // its model, on held-out labels of two classes or more
   std::optional<std::size_t> within{};  // the only factor whose levels share their specimens
 

@@ -29,6 +29,14 @@ bool repeats_values(const ObjectMap& objects, const ObjectMap& pieces) {
   return count > 0 && count >= 2 * std::ssize(objects.objects());
 }
 
+// As if numbers beyond 255 had begun again at 0.
+bool has_many_pieces(const ObjectMap& objects, const ObjectMap& pieces) {
+  const auto further =
+      std::ranges::count_if(pieces.objects(), [](const MapObject& one) { return one.area > 3; }) -
+      std::ssize(objects.objects());
+  return further >= 5 && 10 * further >= std::ssize(objects.objects());
+}
+
 }  // namespace
 
 bool palette_means_greys(MaskPage& mask, const MaskValues& named) {
@@ -175,6 +183,10 @@ ObjectMap MaskFile::read_objects(const CellGrid& grid) {
         "its mask has the same value in many places, so each connected piece is an object, and two "
         "of one value that touch count as one");
     objects = std::move(pieces);
+  } else if (has_many_pieces(objects, pieces)) {
+    notes_.emplace_back(
+        "many objects of its mask lie in several pieces, and each counts once; if these are "
+        "different objects, give each a number of its own, with 16 bits");
   }
   return objects.sampled(grid.raster_columns(), grid.raster_rows());
 }

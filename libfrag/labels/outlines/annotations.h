@@ -23,7 +23,7 @@ Annotations parse_annotations(std::string_view bytes, const std::string& name,
 Annotations read_annotations(const std::filesystem::path& path, Decoder decoder = kNewestDecoder);
 
 // People who outline objects seldom give them a class. So the areas without one get the class
-// "object", unless there are objects of a class too.
+// "object", unless there are objects of a class too. Frames around them stay without one.
 Annotations with_unnamed_objects(Annotations annotations);
 
 }  // namespace frag

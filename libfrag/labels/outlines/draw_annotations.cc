@@ -2,6 +2,7 @@
 //
 // Rasterizes polygons to cells: an even-odd scan over cell centres in exact integers.
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "libfrag/base/error.h"
@@ -198,9 +199,21 @@ LabelImage draw_mask(const CellGrid& grid, const Annotations& annotations,
 ObjectMap draw_objects(const CellGrid& grid, const Annotations& annotations,
                        std::span<const std::string> classes, const LabelRule& rule) {
   std::vector<PaintedRegion> regions = regions_to_paint(annotations, classes);
-  std::uint32_t keys = 0;
-  for (PaintedRegion& one : regions)
-    one.number = one.number == LabelMap::kNone || is_ground(rule, classes[one.number]) ? 0 : ++keys;
+  const auto is_object = [&](const PaintedRegion& one) {
+    return one.number != LabelMap::kNone && !is_ground(rule, classes[one.number]);
+  };
+  std::map<std::uint64_t, std::uint32_t> keys;  // by annotation
+  std::uint32_t polygons = 0, further = 0;
+  for (PaintedRegion& one : regions) {
+    one.number = is_object(one) ? ++polygons : 0;
+    if (one.number > 0 && one.region.annotation > 0)
+      further += keys.emplace(one.region.annotation, one.number).second ? 0 : 1;
+  }
+  // As with the values of a mask: with that many polygons, annotations stand for whole classes.
+  for (PaintedRegion& one : regions) {
+    if (2 * further < polygons && one.number > 0 && one.region.annotation > 0)
+      one.number = keys.at(one.region.annotation);
+  }
   std::vector<ObjectRun> runs;
   paint_pixels(grid, regions, 0U,
                [&](std::int64_t y, auto pixels) { add_object_runs(pixels, 0, y, runs); });

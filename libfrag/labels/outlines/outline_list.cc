@@ -104,6 +104,7 @@ void OutlineList::refuse_format(const std::string& why) const {
 
 void OutlineList::attempt(const std::string& feature, const std::function<void()>& read,
                           const std::function<AnnotationRing()>& box) {
+  if (open_attempts_++ == 0) ++annotations_;
   try {
     read();
   } catch (const OddOutline& odd) {
@@ -114,6 +115,7 @@ void OutlineList::attempt(const std::string& feature, const std::function<void()
       ++found.unplaced;
     }
   }
+  --open_attempts_;
 }
 
 void OutlineList::count_corners(std::uint64_t count) {
@@ -146,6 +148,7 @@ void OutlineList::add(Region region) {
   std::erase(region.rings, AnnotationRing());
   for (const AnnotationRing& ring : region.rings) count_corners(ring.size());
   region.class_name = class_named(region.class_name);
+  region.annotation = open_attempts_ > 0 ? annotations_ : 0;
   if (region.class_name.empty()) {
     ++found.unclassified;
     found.unknown.push_back(std::move(region));

@@ -87,6 +87,8 @@ class OutlineList {
   std::string file_;
   Decoder decoder_;
   std::uint64_t corners_ = 0;
+  int open_attempts_ = 0;  // the outermost is one annotation
+  std::uint64_t annotations_ = 0;
 };
 
 }  // namespace frag

@@ -48,7 +48,8 @@ struct Region {
   std::vector<AnnotationRing> rings;
   std::vector<AnnotationRing> cut_outs{};  // they may overlap each other and the edge
   AnnotationPlane plane{};
-  bool is_unread = false;  // it is only the box around an outline that cannot be read
+  bool is_unread = false;        // it is only the box around an outline that cannot be read
+  std::uint64_t annotation = 0;  // equal for the polygons of one annotation; 0: it has no others
 };
 
 enum class OutlineFormat { geojson, asap, aperio, labelme, imagej, coco, via, yolo };

@@ -44,6 +44,8 @@ double ObjectCounts::precision() const {
 void ObjectCounts::add(const ObjectCounts& more) {
   for (std::size_t i = 0; i < fates.size(); ++i) fates[i] += more.fates[i];
   right_class += more.right_class;
+  for (const auto& [number, both] : more.by_class)
+    std::ranges::transform(by_class[number], both, by_class[number].begin(), std::plus());
   labelled.insert(labelled.end(), more.labelled.begin(), more.labelled.end());
   found.insert(found.end(), more.found.begin(), more.found.end());
 }
@@ -52,6 +54,8 @@ ObjectMatch match_objects(const ObjectMap& labelled, const ObjectMap& found) {
   ObjectMatch made{{.labelled = diameters_of(labelled), .found = diameters_of(found)},
                    std::vector(labelled.objects().size(), ObjectFate::missed),
                    std::vector(found.objects().size(), ObjectFate::invented)};
+  for (const MapObject& one : labelled.objects()) ++made.counts.by_class[one.class_number][0];
+  for (const MapObject& one : found.objects()) ++made.counts.by_class[one.class_number][1];
   const Overlaps overlaps = overlaps_of(labelled, found);
   // How many objects of the other kind lie mostly within each.
   std::vector<int> in_labelled(made.of_labelled.size()), in_found(made.of_found.size());

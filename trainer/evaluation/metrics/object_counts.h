@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <vector>
 
 namespace frag {
@@ -29,6 +30,7 @@ struct ObjectCounts {
   std::size_t right_class = 0;  // of the matched ones
   // The equivalent diameter of each object, in pixels.
   std::vector<float> labelled{}, found{};
+  std::map<std::uint8_t, std::array<std::size_t, 2>> by_class{};  // how many of both kinds
 
   std::size_t of(ObjectFate fate) const { return fates[static_cast<std::size_t>(fate)]; }
   bool empty() const { return labelled.empty() && found.empty(); }

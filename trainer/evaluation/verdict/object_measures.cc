@@ -63,6 +63,31 @@ void warn_of_error(const char* kind, const std::string& what, const ObjectError&
                  "like the worst ones."});
 }
 
+// One of the classes is the ground.
+void warn_of_classes(const ObjectCounts& all, Verdict& verdict) {
+  std::vector<std::string> tested, off;
+  for (const auto& [number, both] : all.by_class) {
+    if (both[0] == 0) continue;
+    tested.push_back(short_name(verdict.classes.at(number).name));
+    const double error = static_cast<double>(both[1]) / static_cast<double>(both[0]) - 1;
+    if (std::abs(error) > kMostObjectError)
+      off.push_back(tested.back() + " (" + signed_percent(error) + ")");
+  }
+  if (tested.size() + 1 < verdict.classes.size())
+    verdict.warnings.push_back(
+        {"scarce", "The tested images have only objects of " + join(tested, ", ") +
+                       ", so the other classes are untested. Label them in more images."});
+  const auto matched = static_cast<double>(all.of(ObjectFate::matched));
+  if (!off.empty()) {
+    verdict.warnings.push_back(
+        {"classes",
+         "The counts of these classes are off by more than 10 %: " + join(off, ", ") + "."});
+  } else if (static_cast<double>(all.right_class) < (1 - kMostObjectError) * matched) {
+    verdict.warnings.push_back(
+        {"classes", "More than a tenth of the matched objects have the wrong class."});
+  }
+}
+
 void measure_objects(const Trial& trial, Verdict& verdict) {
   of_pixels::kMeasures.measure(trial, verdict);
   // Objects may fill an image, so neither a guess of its pixels nor their shares say anything.
@@ -81,12 +106,7 @@ void measure_objects(const Trial& trial, Verdict& verdict) {
                     error_in(trial, all, number_of), error_in(trial, all, d50_of)});
   warn_of_error("count", "The count", made.count, verdict);
   warn_of_error("sizes", "The median diameter (D50)", made.median_diameter, verdict);
-  const std::size_t matched = all.of(ObjectFate::matched);
-  if (static_cast<double>(matched - all.right_class) >
-      kMostObjectError * static_cast<double>(matched))
-    verdict.warnings.push_back({"classes",
-                                "More than a tenth of the matched objects have the wrong class, so "
-                                "the count of a class may be further off than that of all."});
+  if (verdict.classes.size() > 2) warn_of_classes(all, verdict);
 }
 
 std::optional<Rating> score_of_objects(const Verdict& verdict) {
@@ -175,6 +195,12 @@ std::string table_of_objects(const Trial& trial, const Verdict& /*verdict*/,
 }
 
 }  // namespace
+
+bool are_unreliable(const Verdict& verdict) {
+  return verdict.objects &&
+         (verdict.objects->precision.value < kGoodPrecision || verdict.warns_of("count") ||
+          verdict.warns_of("sizes") || verdict.warns_of("classes"));
+}
 
 const TaskMeasures kMeasures{
     .name = "average precision",

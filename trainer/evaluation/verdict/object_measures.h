@@ -10,6 +10,8 @@ namespace frag::trainer::of_objects {
 
 extern const TaskMeasures kMeasures;
 
+// Whether its test has shown too many mistakes, or wrong counts, sizes or classes.
+bool are_unreliable(const Verdict& verdict);
 // The table of what became of the objects, with its header first; empty if they are untested.
 std::vector<std::vector<std::string>> fate_rows(const Verdict& verdict);
 // As "+4.2 %".

@@ -41,14 +41,15 @@ PixelMap map_of_mask(const std::string& pattern, const Picture& picture,
                 "a stripped dataset does not record where its pixels were; give the image files");
   const Placement placement = placement_on_page(picture, *picture.footprint);
   const LabelRule rule = rule_of_numbers();
-  MaskFile mask(file, {picture.page, picture.all_pages, true}, rule);
+  MaskFile mask(file, {picture.page, picture.all_pages, picture.pages == 1}, rule);
   const CellGrid grid = mask_grid(placement, mask.width(), mask.height(),
                                   std::max(placement.width, placement.height));
   PixelMap map{.labels = LabelImage(placement.width, placement.height), .pixels = {}};
   mask.read(grid, &map.labels);
   ObjectMap& objects = map.objects.emplace(mask.read_objects(grid));
   for (const std::string& note : mask.notes()) remarks.push_back({note, true});
-  if (mask.width() < placement.width)
+  if (const auto columns = grid.raster_columns();
+      std::ranges::adjacent_find(columns) != columns.end())
     remarks.push_back({"its mask is smaller, and is enlarged to the image", true});
   for (std::size_t tile = 0; picture.region && tile < map.labels.tiles(); ++tile) {
     const Box box = map.labels.box_of(tile);

@@ -64,6 +64,7 @@ std::string ObjectTable::bytes() const {
   for_each_number(*this, [&](auto member) { numbers.push_back(static_cast<double>(member)); });
   ComputedPart file{{{"objects", shapes.regions.size()},
                      {"channels", channels},
+                     {"bits", bits},
                      {"lengths", shapes.lengths},
                      {"crossings", shapes.crossings}}};
   file.set("numbers", numbers);
@@ -82,6 +83,7 @@ ObjectTable ObjectTable::from_bytes(std::string bytes, std::size_t classes) {
                      json_get<PerLabel<double>>(file.head, "lengths", what),
                      json_get<PerLabel<double>>(file.head, "crossings", what)},
                     json_get<std::vector<std::string>>(file.head, "channels", what)};
+  table.bits = json_get<int>(file.head, "bits", what);
   require(count <= numbers.size() &&
           count * (kNumbersOfShape + kNumbersOfLevels * table.channels.size()) == numbers.size());
   table.shapes.regions.resize(count);
@@ -111,7 +113,9 @@ ObjectTable measure_objects(const Picture& picture, const LabelImage& map, const
   for (const std::string& name : raw.names) table.channels.push_back(printable(name));
   const Image whole = raw.pixels->by_region() ? Image() : raw.pixels->whole();
   const auto read = [&](const Box& box) {
-    return whole.empty() ? raw.pixels->region(box) : part_of(whole, box);
+    Image levels = whole.empty() ? raw.pixels->region(box) : part_of(whole, box);
+    table.bits = levels.bits();
+    return levels;
   };
   table.levels = measure_levels(
       measured, {read, table.channels.size(), picture.region.get(), ring, objects == nullptr});
@@ -119,8 +123,7 @@ ObjectTable measure_objects(const Picture& picture, const LabelImage& map, const
   return table;
 }
 
-ObjectColumns::ObjectColumns(bool in_micrometres, const std::vector<std::string>& channels)
-    : in_micrometres_(in_micrometres) {
+ObjectColumns::ObjectColumns(bool in_micrometres) : in_micrometres_(in_micrometres) {
   const std::string unit = in_micrometres ? "um" : "px";
   titles_ = {"x",
              "y",
@@ -132,11 +135,11 @@ ObjectColumns::ObjectColumns(bool in_micrometres, const std::vector<std::string>
              "solidity",
              "touches_edge",
              "weight"};
-  add_channels(channels);
 }
 
-void ObjectColumns::add_channels(const std::vector<std::string>& channels) {
-  for (const std::string& name : channels) {
+void ObjectColumns::add(const ObjectTable& table) {
+  if (!table.levels.empty()) bits_.insert(table.bits);
+  for (const std::string& name : table.channels) {
     if (std::ranges::count(channels_, name) > 0) continue;
     channels_.push_back(name);
     for (const char* kind : kColumnsOfChannel) titles_.push_back(kind + name);

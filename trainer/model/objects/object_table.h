@@ -4,6 +4,7 @@
 // and a study reads it (docs/reference/objects.md). Values.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,7 @@ struct ObjectTable {
   MapRegions shapes{};
   std::vector<std::string> channels{};
   std::vector<ObjectLevels> levels{};  // [objects, channels], over the pixels of the map
+  int bits = 0;                        // of these levels
 
   void erase_smaller(double least_area);
 
@@ -37,9 +39,11 @@ class ObjectColumns {
   static constexpr std::size_t kOfShape = 10;
 
   // Lengths are in micrometres, or else in pixels.
-  ObjectColumns(bool in_micrometres, const std::vector<std::string>& channels);
-  // Those that it lacks so far.
-  void add_channels(const std::vector<std::string>& channels);
+  explicit ObjectColumns(bool in_micrometres);
+  // Adds the channels that it lacks so far.
+  void add(const ObjectTable& table);
+  // Whether the levels of a column are of 8 bits in some tables, and of 16 in others.
+  bool mixes_bits() const { return bits_.size() > 1; }
 
   const std::vector<std::string>& titles() const { return titles_; }
   // The column that says whether the levels of this one are saturated; it is one of levels.
@@ -51,6 +55,7 @@ class ObjectColumns {
  private:
   bool in_micrometres_;
   std::vector<std::string> channels_, titles_;
+  std::set<int> bits_;
 };
 
 }  // namespace frag::trainer

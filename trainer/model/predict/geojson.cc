@@ -174,7 +174,8 @@ Json geometry_of(const ObjectMap& objects, const MapObject& one, const Footprint
 void write_geojson(const std::filesystem::path& file, const Picture& picture,
                    const ObjectMap& objects, const ObjectTable& table, const ModelCard& card) {
   const Footprint& footprint = footprint_for_outlines(picture);
-  const ObjectColumns columns(footprint.micrometres_per_pixel > 0, table.channels);
+  ObjectColumns columns(footprint.micrometres_per_pixel > 0);
+  columns.add(table);
   const std::vector<Colour> palette = class_colours(card);
   AtomicFile out(file);
   out.write(kStartOfCollection);
@@ -183,7 +184,7 @@ void write_geojson(const std::filesystem::path& file, const Picture& picture,
     const std::vector<double> row = columns.row_of(table, i, footprint);
     Json measurements = Json::object();
     for (std::size_t c = 0; c < row.size(); ++c) {
-      if (!std::isnan(row[c])) measurements[columns.titles()[c]] = row[c];
+      if (std::isfinite(row[c])) measurements[columns.titles()[c]] = row[c];
     }
     Json feature = feature_json(picture, "detection", geometry_of(objects, one, footprint),
                                 card.classes[one.class_number], palette[one.class_number],

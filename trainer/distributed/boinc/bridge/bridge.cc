@@ -7,6 +7,7 @@
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/rounds/abilities.h"
 #include "libfrag/rounds/rules/catalog.h"
 
 namespace frag::bridge {
@@ -189,7 +190,8 @@ bool Bridge::is_busy(const Member& member) const {
 std::optional<rounds::Lease> Bridge::ask(Member& member) {
   const auto offer = [&] {
     worker_.act_as(member.token);
-    return worker_.ask_for_task(0);
+    // An aggregator takes a worker that lists nothing for one with data of its own.
+    return worker_.ask_for_task(0, {rounds::kHasOwnData, rounds::kKnowsObjects});
   };
   trainer::Offered<rounds::Lease> offered;
   try {
