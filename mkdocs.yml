@@ -55,6 +55,7 @@ nav:
       - scientists/workbench.md
       - scientists/classify.md
       - scientists/areas.md
+      - scientists/objects.md
       - scientists/judge.md
       - scientists/predict.md
       - scientists/slides.md
@@ -107,6 +108,7 @@ nav:
           - reference/auto.md
           - reference/evaluation.md
           - reference/pixels.md
+          - reference/objects.md
           - reference/studies.md
           - reference/models.md
           - reference/features.md

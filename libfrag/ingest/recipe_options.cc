@@ -112,10 +112,10 @@ cli::Option add_option_of_key(cli::Command& command, const RecipeKey& key,
 
 }  // namespace
 
-void add_options_of_reading(cli::Command& command, std::vector<KeyText>& keys) {
+void add_options_of_reading(cli::Command& command, std::vector<KeyText>& keys, const char* usual) {
   for (const RecipeKey& key : recipe_keys()) {
     if (std::ranges::count(kKeysOfReading, key.name) > 0)
-      add_option_of_key(command, key, keys).default_text("as in training");
+      add_option_of_key(command, key, keys).default_text(usual);
   }
 }
 

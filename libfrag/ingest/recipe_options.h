@@ -18,8 +18,9 @@ namespace frag {
 // The keys that say how a file is read, in which new images may differ from those of a training.
 inline constexpr std::array<std::string_view, 5> kKeysOfReading{"channels", "page", "range", "crop",
                                                                 "contrast"};
-// Adds their options, with the default "as in training". `keys` must outlive `command`.
-void add_options_of_reading(cli::Command& command, std::vector<KeyText>& keys);
+// Adds their options, whose help names that default. `keys` must outlive `command`.
+void add_options_of_reading(cli::Command& command, std::vector<KeyText>& keys,
+                            const char* usual = "as in training");
 
 inline constexpr const char* kHelpOfTable =
     "Table with a row for each image, as --write-table writes it; nothing is guessed then. If the "

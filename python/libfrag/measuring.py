@@ -8,7 +8,9 @@ from collections.abc import Sequence
 from typing import Any
 
 from . import _fragtrain
+from ._images import is_path
 from .dataset import Path
+from .errors import Error
 from .events import Listener
 
 
@@ -30,5 +32,7 @@ def measure(
     options: the others of `fragtrain measure`, such as pixel_size=0.65 or ring=5.
     """
     places = [images] if isinstance(images, (str, os.PathLike)) else images
+    if not isinstance(masks, str) or not all(map(is_path, places)):
+        raise Error("measure() takes files, and a pattern for their masks; save arrays", "usage")
     words = _fragtrain.options({"masks": masks, "objects": objects, "result": result, **options})
     return list(_fragtrain.run("measure", [*words, "--", *places], on_event)["images"])

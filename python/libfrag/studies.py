@@ -62,7 +62,7 @@ def study(
     show_images: bool = False,
     unweighted: bool = False,
     median: str | Sequence[str] = (),
-    above: Mapping[str, float] | None = None,
+    above: str | Sequence[str] | Mapping[str, float] = (),
     on_event: Listener | None = None,
 ) -> Study:
     """Compares specimens and conditions, and writes tables, plots and a report into `output`.
@@ -79,10 +79,12 @@ def study(
         "points": points, "seed": seed, "margin": margin, "title": title,
         "within": within, "axis": axis, "show_images": show_images, "unweighted": unweighted,
     })  # fmt: skip
+    if isinstance(above, Mapping):
+        above = [f"{name}={least}" for name, least in above.items()]
     repeated = {
         "exclude": exclude, "leave-out": leave_out, "factor": factor, "order": order,
         "rename": [f"{old}={new}" for old, new in (rename or {}).items()], "report": report,
-        "median": median, "above": [f"{name}={least}" for name, least in (above or {}).items()],
+        "median": median, "above": above,
     }  # fmt: skip
     for option, names in repeated.items():
         words += [f"--{option}={name}" for name in ([names] if isinstance(names, str) else names)]

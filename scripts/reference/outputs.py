@@ -70,7 +70,7 @@ def walk(heading: str, value: object, path: str = "") -> Iterator[tuple[str, str
     if path not in ("", ".[]"):
         yield heading, path.removesuffix("[]"), f"array of {kind}s" if path.endswith("[]") else kind
     if path == "verdict" and isinstance(value, dict):
-        yield from walk(VERDICTS[value["unit"] == "pixel"], value)
+        yield from walk(VERDICTS[value["unit"] in {"pixel", "object"}], value)
     elif meaning_of(heading, path).startswith("As "):
         return
     elif isinstance(value, list):

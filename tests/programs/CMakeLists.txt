@@ -255,6 +255,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/pixels_test.py)
   frag_script_test("fragtrain trains a network of pixels" PRELOADED
     SCRIPT fragtrain/map_network_test.py)
+  frag_script_test("numbered masks are measured, and a study compares their objects" PRELOADED
+    SCRIPT fragtrain/measure_test.py)
   frag_script_test("a grid computes for embed, predict, sweep and auto" PRELOADED
     SCRIPT fragtrain/grid_work_test.py)
   frag_script_test("a prediction is the same after kills, in parts and on a grid" PRELOADED
@@ -286,6 +288,8 @@ if(FRAG_TRAINER)
     "script: sites train in rounds despite interruptions"
     "script: BOINC's clients train a job" PROPERTIES COST 200)
   if(FRAG_PYTHON_PACKAGE)
+    frag_script_test("fragtrain learns, separates and counts objects" PRELOADED
+      SCRIPT fragtrain/objects_test.py)
     set_tests_properties("script: fragtrain auto makes a classifier that other commands take"
       "script: every kind of model goes through every command" PROPERTIES COST 200)
   endif()

@@ -56,7 +56,7 @@ void read_otherwise(const PredictInput& input, const RecipeKeys& keys, PictureRu
   const std::size_t trained = rules.recipe.picked.size();
   rules.recipe = with_keys(rules.recipe, keys);
   if (const std::size_t given = rules.recipe.picked.size();
-      given != trained && std::max(given, trained) > 3) {
+      input.masks.empty() && given != trained && std::max(given, trained) > 3) {
     throw Error(Errc::usage,
                 spelled("--channels") + " must pick as many as in training: " +
                     std::to_string(trained > 0 ? trained

@@ -271,13 +271,13 @@ class PixelPrediction final : public PredictRun {
       found.push_back({"its areas and labels are those of the cropped image"});
     if (!written.labels.empty() && place.pixel_width != 1)
       found.push_back({"its labels show the scaled image; --geojson is in pixels of the file"});
-    if (!written.labels.empty() && !classifier_.writes_masks())
+    if (!written.labels.empty() && !classifier_.writes_masks() && !objects_.separated())
       found.push_back({"its labels count these classes from 0: " + join(classes(), ", ")});
     if (!written.outlines.empty() && !objects_.separated() &&
         picture.tiling.width() * picture.tiling.height() > kMostOutlinedPixels)
       found.push_back(
           {"its outlines follow a map of 8 megapixels; the labels and areas are exact"});
-    if (picture.region) {
+    if (picture.region && !has_masks()) {
       const std::string outside = "; outside the region, its labels are " +
                                   std::to_string(label_outside_region(classifier_));
       found.push_back(

@@ -41,7 +41,7 @@ void run(const PredictArguments& arguments) {
                   format_count(made.images.size()) + " could");
 }
 
-void add_options_of_images(cli::Command& command, PredictOptions& options) {
+void add_options_of_images(cli::Command& command, PredictOptions& options, const char* usual) {
   command
       .option("--pixel-size", options.pixel_size,
               "Pixel size of the images in micrometres; a model scales them to that in training")
@@ -57,8 +57,8 @@ void add_options_of_images(cli::Command& command, PredictOptions& options) {
   command
       .option("--channel-files", options.channel_files,
               "Join one file per channel: what marks the path of each channel, as in _w1,_w2,_w3")
-      .default_text("as in training");
-  add_options_of_reading(command, options.reading);
+      .default_text(usual);
+  add_options_of_reading(command, options.reading, usual);
   command
       .option("--table", options.image_table,
               "Table with a row for each image of the folder: its files, region and pixel size")
@@ -146,7 +146,7 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
       .option("--angles", options.angles,
               "Angles of the fragments in degrees: first:last:step, or a list")
       .value_name("DEGREES");
-  add_options_of_images(command, options);
+  add_options_of_images(command, options, "as in training");
   command
       .option("--group", options.group,
               "For a classifier of groups or pixels: expression that finds the group in an image's "
@@ -236,7 +236,7 @@ void add_measure(cli::Command& program) {
       .option("--geojson", options.outline_folder,
               "Folder for these outlines as GeoJSON, for QuPath")
       .value_name("DIR");
-  add_options_of_images(command, options);
+  add_options_of_images(command, options, "as in the files");
   add_common_flags(command, arguments);
   command.main_options(
       {"--masks", "--output", "--objects", "--result", "--map", "--pixel-size", "--channel-files"});

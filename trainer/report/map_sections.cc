@@ -37,7 +37,11 @@ std::string pixel_sizes_table(const Verdict& verdict) {
   if (rows.empty()) return "";
   for (std::size_t i = 1; i < rows[0].size(); ++i) rows[0][i].insert(0, "#");
   for (std::vector<std::string>& row : rows) row[0] = html_text(row[0]);
-  return html_table(of_pixels::kCaptionOfSizes, rows[0], {rows.begin() + 1, rows.end()});
+  const char* const scope =
+      verdict.objects ? "; as in a study, those at the edge are left out, and the others weighted"
+                      : "";
+  return html_table(of_pixels::kCaptionOfSizes + std::string(scope), rows[0],
+                    {rows.begin() + 1, rows.end()});
 }
 
 std::string pixel_confusion(const Trial& trial) {

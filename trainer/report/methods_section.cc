@@ -290,9 +290,11 @@ class Methods {
         cite(kCaicedo) + ".");
     if (const std::optional<LearnedOn>& more = verdict.maps.value().learned_on) {
       sentences_.push_back(
-          "Each group was tested with the thresholds that the other held-out groups favoured. "
-          "After "
-          "the test, the network went on to learn from all " +
+          std::string(verdict.groups >= kGroupsForEstimate
+                          ? "Each group was tested with the thresholds that the "
+                            "other held-out groups favoured."
+                          : "The test used the usual thresholds of 0.40 and 0.15.") +
+          " After the test, the network went on to learn from all " +
           count_of(more->images, "image") + ".");
     }
   }

@@ -133,8 +133,9 @@ class FigureDrawing {
            " image whose area fractions were nearest to the mean" +
            (has_choice ? ", preferring those that resembled the training images" : "") +
            (is_cropped_ ? ", cropped to its centre" : "") +
-           ". The outlines show what was classified as " + listed_in_words(names) + "." +
-           (parts.empty() ? "" : " " + join(parts, "; ") + ".");
+           (study_.model().separated ? ". The outlines show the objects of the class "
+                                     : ". The outlines show what was classified as ") +
+           listed_in_words(names) + "." + (parts.empty() ? "" : " " + join(parts, "; ") + ".");
   }
 
   // The image covers its panel.

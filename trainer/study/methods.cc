@@ -181,10 +181,14 @@ class StudyMethods {
   }
 
   void describe_questions() {
-    std::set<std::string> of_levels;
+    std::set<std::string> of_levels, of_shapes;
     for (const StudyMeasure* one : measures_) {
-      if (one->question && one->question->is_of_levels()) of_levels.insert("the " + one->words);
+      if (!one->question || one->question->kind == ObjectQuestion::Kind::count) continue;
+      (one->question->is_of_levels() ? of_levels : of_shapes).insert("the " + one->words);
     }
+    if (!of_shapes.empty())
+      say("These regions gave " + listed_in_words({of_shapes.begin(), of_shapes.end()}) +
+          " of each specimen.");
     if (reports(ObjectQuestion().key()))
       say("The count per image includes the objects at the edge.");
     if (of_levels.empty()) return;
@@ -337,7 +341,8 @@ class StudyMethods {
           (study_.has_maps() ? "points" : "images") + " reached further" +
           (tests.empty() ? "." : ", and its p-value was raised to match."));
     if (!is_corrected()) {
-      say("The intervals do not include systematic errors of the classifier.");
+      say(std::string("The intervals do not include systematic errors of the ") +
+          (study_.model().separated.by == Separated::By::masks ? "masks." : "classifier."));
     } else if (measures_.back()->is_of_regions()) {
       say("The intervals of numbers and sizes do not include systematic errors of the classifier.");
     }

@@ -71,6 +71,23 @@ class Watershed {
     return {pixel - columns, pixel - 1, pixel + 1, pixel + columns};
   }
 
+  // A narrow ridge may run diagonally, and would else fall apart into summits. A corner alone joins
+  // nothing, since no flood could pass it; `pixel` itself stands for such a neighbour.
+  std::array<std::uint32_t, 8> with_corners(std::uint32_t pixel) const {
+    const auto [up, left, right, down] = neighbours_of(pixel);
+    const auto corner = [&](std::uint32_t one, std::uint32_t other) {
+      return heights_[one] > 0 || heights_[other] > 0 ? one + other - pixel : pixel;
+    };
+    return {up,
+            left,
+            right,
+            down,
+            corner(up, left),
+            corner(up, right),
+            corner(down, left),
+            corner(down, right)};
+  }
+
   // Those of objects; equal ones row by row.
   std::vector<std::uint32_t> from_the_top() {
     const std::span heights(heights_, relief_.total());
@@ -97,7 +114,7 @@ class Watershed {
     const std::vector<std::uint32_t> order = from_the_top();
     for (const std::uint32_t pixel : order) {
       std::uint32_t higher = parents[pixel] = pixel;
-      for (const std::uint32_t neighbour : neighbours_of(pixel)) {
+      for (const std::uint32_t neighbour : with_corners(pixel)) {
         std::uint32_t lower = parents[neighbour] == 0 ? higher : root_of(neighbour);
         if (lower == higher) continue;
         if (std::pair(heights_[lower], higher) > std::pair(heights_[higher], lower))
@@ -173,14 +190,20 @@ class SquareSeparator {
     std::vector<ObjectRun> runs;
     for (std::int64_t y = 0; y < window.height; ++y)
       add_object_runs(basins.row(y), window.x, window.y + y, runs);
-    std::erase_if(runs, std::not_fn(is_owned));
-    std::vector<bool> is_cut(summits.size());
+    // Not only its own: an object that leaves the window may seem to have its summit outside.
+    std::vector<bool> is_near(summits.size());
     for (const ObjectRun& run : runs) {
-      if (!leaves(run, window) || is_cut[run.object - 1]) continue;
+      if (run.y >= square.y && run.y < square.y + square.height && run.end > square.x &&
+          run.begin < square.x + square.width)
+        is_near[run.object - 1] = true;
+    }
+    for (const ObjectRun& run : runs) {
+      if (!is_near[run.object - 1] || !leaves(run, window)) continue;
       if (margin < how_.last_margin) return false;
-      is_cut[run.object - 1] = true;
+      is_near[run.object - 1] = false;
       cut_.push_back(basins.pixel_at(summits[run.object - 1], window));
     }
+    std::erase_if(runs, std::not_fn(is_owned));
     for (ObjectRun run : runs) {
       run.object += keys_;
       runs_.push_back(run);

@@ -29,6 +29,29 @@ bool repeats_values(const ObjectMap& objects, const ObjectMap& pieces) {
   return count > 0 && count >= 2 * std::ssize(objects.objects());
 }
 
+// Most values lie in specks, as those of soft edges or of a photograph do.
+bool is_speckled(const ObjectMap& objects, const ObjectMap& pieces) {
+  std::vector<std::int64_t> spare(objects.objects().size());  // pixels beyond two for each run
+  for (const ObjectRun& run : objects.runs()) spare[run.object] += run.end - run.begin - 2;
+  return pieces.objects().size() >= 3 * spare.size() &&
+         2 * std::ranges::count_if(spare, [](std::int64_t one) { return one < 0; }) >
+             std::ssize(spare);
+}
+
+// All values as one; the commonest must have most of their pixels.
+ObjectMap without_soft_edges(const ObjectMap& objects) {
+  std::int64_t all = 0, most = 0;
+  for (const MapObject& one : objects.objects())
+    std::tie(all, most) = std::pair(all + one.area, std::max(most, one.area));
+  if (2 * most < all)
+    throw Error(
+        Errc::bad_input,
+        "its values lie in specks, as in a photograph; give a mask with a number for each object");
+  std::vector<ObjectRun> runs = objects.runs();
+  for (ObjectRun& run : runs) run.object = 1;
+  return {objects.width(), objects.height(), std::move(runs), ObjectMap::Numbers::of_keys};
+}
+
 // As if numbers beyond 255 had begun again at 0.
 bool has_many_pieces(const ObjectMap& objects, const ObjectMap& pieces) {
   const auto further =
@@ -178,7 +201,16 @@ ObjectMap MaskFile::read_objects(const CellGrid& grid) {
   });
   ObjectMap objects(width(), height(), std::move(runs),
                     are_numbers ? ObjectMap::Numbers::of_keys : ObjectMap::Numbers::by_rows);
-  if (ObjectMap pieces = objects.pieces(); repeats_values(objects, pieces)) {
+  if (ObjectMap pieces = objects.pieces(); is_speckled(objects, pieces)) {
+    try {
+      objects = without_soft_edges(objects).pieces();
+    } catch (const Error& error) {
+      refuse(error);
+    }
+    notes_.emplace_back(
+        "its mask has soft edges, so each connected piece of all that is not background is an "
+        "object, and two that touch count as one");
+  } else if (repeats_values(objects, pieces)) {
     notes_.emplace_back(
         "its mask has the same value in many places, so each connected piece is an object, and two "
         "of one value that touch count as one");

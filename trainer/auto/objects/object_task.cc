@@ -52,7 +52,6 @@ class ObjectStage final : public UnetStage {
  public:
   explicit ObjectStage(const MapTask& task)
       : UnetStage(task), test_(task.images.classes(), task.images) {
-    require_objects_in(sources_);
     test_.set_target(task.target);
     if (continues_earlier()) return;
     hold_back();
@@ -76,6 +75,8 @@ class ObjectStage final : public UnetStage {
   }
 
   std::optional<NetworkJob> go_on() override {
+    objects_ = of_all_;
+    thresholds_.least_area = of_all_.least_area;
     return job_on_all([this](PixelClassifier made) {
       made.shares = mean_shares(test_.trial);
       classifier_ = std::move(made);
@@ -100,10 +101,10 @@ class ObjectStage final : public UnetStage {
     UnetStage::measure_labels();
     objects_ = require_objects_in(training_);
     area_.is_sparse = area_.lacks_borders = false;
-    scale_ = scale_within(objects_.shrink(), area_.edge);
+    scale_ = scale_within(of_all_.shrink(), area_.edge);  // both jobs must have the same
     thresholds_.least_area = objects_.least_area;
-    reason_for_scale_ = "the " + count_of(objects_.count, "object") + " that train are typically " +
-                        format_fixed(objects_.width, 0) + " px wide";
+    reason_for_scale_ = "the " + count_of(of_all_.count, "labelled object") + " are typically " +
+                        format_fixed(of_all_.width, 0) + " px wide";
   }
 
   void adapt(MapJob& job) const override {
@@ -130,18 +131,18 @@ class ObjectStage final : public UnetStage {
     test_ = std::move(made.test);
     test_.trial.learned_on = {training_.size(), tested.fragments, sources_.size()};
     tested_share_ = pixels_in(some) / pixels_in(held);
-    tell_choice(
-        {"thresholds",
-         "depth " + format_fixed(thresholds_.least_depth, 2) + ", prominence " +
-             format_fixed(thresholds_.prominence, 2) + ", area " +
-             format_fixed(thresholds_.least_area, 0) + " px",
-         "the first two suit the held-out images; a hundredth of the labelled objects is smaller"});
+    tell_choice({"thresholds",
+                 "depth " + format_fixed(thresholds_.least_depth, 2) + ", prominence " +
+                     format_fixed(thresholds_.prominence, 2) + ", area " +
+                     format_fixed(of_all_.least_area, 0) + " px",
+                 "the first two are the usual ones, unless three held-out groups or more favour "
+                 "others; a hundredth of the labelled objects is smaller"});
     tell_choice({"test", count_of(test_.trial.size(), "held-out image"),
-                 "the network had not learned from them, and each group has the thresholds that "
-                 "suit the others"});
+                 "neither the network nor the thresholds of their test had learned from them"});
   }
 
-  LabelledObjects objects_;
+  const LabelledObjects of_all_ = require_objects_in(sources_);
+  LabelledObjects objects_;  // of the current job
   ObjectThresholds thresholds_;
   PixelTest test_;
   double tested_share_ = 1;
@@ -164,6 +165,7 @@ class TaskOfObjects final : public LearningTask {
                     {"--pooling", !request_.encoder.pooling.empty()},
                     {"--features", !request_.encoder.features.empty()}},
                    "a network of objects has no encoder before it, and marks no answers to check");
+    if (prepared_.grid != nullptr) prepared_.grid->expect_features(Precision::full);
     MapTask task = map_task_of(prepared_, images_);
     task.target = Target::object;
     task.usual_seconds = kUsualSecondsOfObjects;

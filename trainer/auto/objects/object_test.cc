@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "trainer/auto/pixels/network/mapped_windows.h"
@@ -96,8 +97,13 @@ std::size_t best_candidate(const Precisions& all,
 TestedObjects test_objects(Network& network, const LabelledImages& images,
                            const std::vector<Window>& windows) {
   const ModelCard& card = network.card();
-  const std::vector<ObjectThresholds> candidates = candidates_around(card.objects);
   const std::vector<std::uint32_t> sources = sources_of(windows);
+  const std::vector<std::uint32_t>& groups = images.data().groups;
+  std::set<std::uint32_t> distinct;
+  for (const std::uint32_t source : sources) distinct.insert(groups[source]);
+  // What suits one or two specimens that the network has not seen need not suit the others.
+  const std::vector<ObjectThresholds> candidates =
+      distinct.size() < kTestedGroups ? std::vector{card.objects} : candidates_around(card.objects);
   Precisions precisions;
   for (const std::uint32_t source : sources) precisions[source];
   map_windows(network, images, windows, {}, "choose",
@@ -106,7 +112,6 @@ TestedObjects test_objects(Network& network, const LabelledImages& images,
                 for (const ObjectThresholds& one : candidates)
                   precisions.at(picture.source.value()).push_back(mapped.precision(one));
               });
-  const std::vector<std::uint32_t>& groups = images.data().groups;
   ImageTests tests(images, sources, card.classes);
   map_windows(
       network, images, windows, {}, "judge", [&](const Picture& picture, const auto& tiles) {

@@ -66,18 +66,17 @@ ObjectMatch match_objects(const ObjectMap& labelled, const ObjectMap& found) {
   for (const auto& [places, shared] : overlaps) {
     const auto [l, f] = places;
     const MapObject &truth = labelled.objects()[l], &answer = found.objects()[f];
-    const auto give = [&made, l = l, f = f](ObjectFate fate) {
-      for (ObjectFate* own : {&made.of_labelled[l], &made.of_found[f]})
-        *own = *own == ObjectFate::matched ? *own : fate;
-    };
-    if (3 * shared > truth.area + answer.area) {
-      give(ObjectFate::matched);
-      made.counts.right_class += truth.class_number == answer.class_number ? 1 : 0;
-    } else if (in_found[f] > 1 && 2 * shared > truth.area) {
-      give(ObjectFate::merged);
-    } else if (in_labelled[l] > 1 && 2 * shared > answer.area) {
-      give(ObjectFate::split);
-    }
+    if (3 * shared <= truth.area + answer.area) continue;
+    made.of_labelled[l] = made.of_found[f] = ObjectFate::matched;
+    made.counts.right_class += truth.class_number == answer.class_number ? 1 : 0;
+  }
+  for (const auto& [places, shared] : overlaps) {
+    const auto [l, f] = places;
+    if (made.of_labelled[l] == ObjectFate::matched) continue;
+    const bool is_merged = in_found[f] > 1 && 2 * shared > labelled.objects()[l].area;
+    if (!is_merged && (in_labelled[l] < 2 || 2 * shared <= found.objects()[f].area)) continue;
+    made.of_labelled[l] = is_merged ? ObjectFate::merged : ObjectFate::split;
+    if (made.of_found[f] != ObjectFate::matched) made.of_found[f] = made.of_labelled[l];
   }
   for (const ObjectFate fate : made.of_labelled)
     ++made.counts.fates[static_cast<std::size_t>(fate)];

@@ -63,7 +63,7 @@ std::vector<std::vector<std::string>> fate_rows(const Verdict& verdict) {
   if (!verdict.objects) return {};
   constexpr std::array<const char*, kFates.size()> kMeanings{
       "found with an IoU above 0.5", "not found, or badly outlined", "found as part of another",
-      "found as several", "not labelled, or badly outlined"};
+      "found as several", "surplus, or badly outlined"};
   std::vector<std::vector<std::string>> rows{{"objects", "number", "share", "meaning"}};
   for (std::size_t i = 0; i < kFates.size(); ++i) {
     const std::size_t count = verdict.objects->fates[i];

@@ -2,6 +2,7 @@
 #include "trainer/model/objects/given_masks.h"
 
 #include <algorithm>
+#include <array>
 
 #include "libfrag/labels/masks/mask_file.h"
 #include "trainer/model/predict/region.h"
@@ -35,7 +36,20 @@ PixelClassifier classifier_of_masks() {
 PixelMap map_of_mask(const std::string& pattern, const Picture& picture,
                      std::vector<PictureRemark>& remarks) {
   const std::filesystem::path file = sidecar_of(pattern, picture.name, picture.path);
-  if (!exists(file)) throw Error(Errc::bad_input, "its mask " + file.string() + " does not exist");
+  if (!exists(file)) {
+    throw Error(Errc::bad_input,
+                (file.empty() ? "the pattern of the masks does not fit its name"
+                              : "its mask " + absolute(file).string() + " does not exist") +
+                    (pattern.starts_with("{dir}")
+                         ? ""
+                         : "; for a mask next to its image, begin the pattern with {dir}/"));
+  }
+  if (std::ranges::count(std::array{".zip", ".roi", ".json", ".geojson", ".xml"},
+                         file.extension()) > 0)
+    throw Error(
+        Errc::bad_input,
+        file.string() +
+            " has outlines, but only numbered masks are measured; export them as a label image");
   if (!picture.footprint)
     throw Error(Errc::bad_input,
                 "a stripped dataset does not record where its pixels were; give the image files");

@@ -10,6 +10,7 @@
 #include "trainer/data/views.h"
 #include "trainer/model/export/onnx/layers.h"
 #include "trainer/model/export/program_script.h"
+#include "trainer/model/objects/separation.h"
 #include "trainer/model/pixels/network_tiles.h"
 #include "trainer/model/pixels/pixel_map.h"
 #include "trainer/model/portable/input.h"
@@ -100,7 +101,11 @@ std::vector<std::pair<std::string, std::string>> metadata_of(const Portable& mad
            {"largest_edge", input.tile > 0 ? input.tile : kLongestEdge},
            {"margin", input.margin},
            {"usage", join(made.duties, " ") + " " + join(made.usage, " ")}};
-  if (task_of(card.target).has_depths) all["objects"] = to_json(card)["objects"];
+  if (task_of(card.target).has_depths) {
+    all["objects"] = to_json(card)["objects"];
+    const PerLabel<bool> has_objects = classes_of_objects(card);
+    all["objects"]["background"] = std::ranges::find(has_objects, false) - has_objects.begin();
+  }
   std::vector<std::pair<std::string, std::string>> texts;
   for (const auto& [key, value] : all.items()) texts.emplace_back(key, json_text(value));
   return texts;

@@ -29,6 +29,7 @@ std::vector<std::string> names_of_channels(const ImageFile& file, std::uint32_t 
   std::vector<std::string> names = file.info(page, {0}).names;
   if (names.empty() && file.info(page).channels == 3) return {"red", "green", "blue"};
   names.resize(std::max<std::size_t>(1, names.size()));
+  for (std::string& name : names) name.erase(0, name.find_first_not_of("_-. "));  // as in _GFP
   const std::set distinct(names.begin(), names.end());
   for (std::size_t i = 0; i < names.size(); ++i) {
     if (distinct.size() < names.size() || distinct.contains(""))

@@ -1,0 +1,203 @@
+# SPDX-License-Identifier: Apache-2.0
+"""auto learns objects that touch, and every way to predict gives the same table of them."""
+
+import json
+import os
+import re
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+import numpy as np
+import tifffile
+from discs import discs, precision, rows_of, write_discs
+from programs import BIN
+from services import Service, until
+from standing_grid import StandingGrid, ask, run
+
+SOURCE = Path(os.environ["FRAG_SOURCE_DIR"])
+OTHERS = Path(os.environ.get("FRAG_OTHERS", "/nowhere"), "python")
+if not OTHERS.exists():
+    print("SKIPPED: FRAG_OTHERS names no folder with ONNX Runtime")
+    sys.exit(77)
+sys.path += [str(SOURCE / "tests/worker"), str(OTHERS)]
+import libfrag  # noqa: E402
+import onnxruntime  # noqa: E402
+from pip_workers import PipWorker  # noqa: E402
+
+AUTO = "--per object --from-scratch --independent --threads 1"
+TRAIN = f"fragtrain auto cells -o model {AUTO} --minutes 0.4"
+
+
+def write_boxes(kind):
+    """Two boxes that touch, and an object of two, in each kind of labels."""
+    objects = [(4, 4, 16, 20)], [(16, 4, 30, 20)], [(36, 40, 60, 50), (36, 54, 60, 58)]
+    numbered = np.zeros((64, 64), np.uint16)
+    Path(kind, "images").mkdir(parents=True)
+    Path(kind, "masks/0").mkdir(parents=True)
+    tifffile.imwrite(f"{kind}/images/0.tif", discs(0)[0])
+    rings = [[[[x, y], [r, y], [r, b], [x, b], [x, y]] for x, y, r, b in one] for one in objects]
+    for number, boxes in enumerate(objects, 1):
+        for left, top, right, bottom in boxes:
+            numbered[top:bottom, left:right] = number
+        if kind == "files":
+            tifffile.imwrite(f"files/masks/0/{number}.tif", np.uint8(255 * (numbered == number)))
+    if kind == "numbers":
+        tifffile.imwrite("numbers/masks/0.tif", numbered)
+    elif kind == "qupath":
+        shapes = [{"type": "MultiPolygon", "coordinates": [[r] for r in own]} for own in rings]
+        shapes.append({"type": "Polygon", "coordinates": [[[0, 0], [64, 0], [64, 30], [0, 30]]]})
+        features = [{"type": "Feature", "geometry": one, "properties": {}} for one in shapes]
+        Path("qupath/masks/0.geojson").write_text(json.dumps(features))
+    elif kind == "coco":
+        one = {"image_id": 1, "category_id": 1, "iscrowd": 0}
+        coco = {
+            "images": [{"id": 1, "file_name": "0.tif", "width": 64, "height": 64}],
+            "categories": [{"id": 1, "name": "object"}],
+            "annotations": [one | {"id": i, "segmentation": np.reshape(own, (-1, 10)).tolist()} for i, own in enumerate(rings)],
+        }
+        Path("coco/masks/all.json").write_text(json.dumps(coco))
+    return numbered
+
+
+def check_labels():
+    for kind, labels in (
+        ("numbers", "{stem}.tif --values background=0"),
+        ("files", "{stem}/ --values background=0"),
+        ("qupath", "{stem}.geojson"),
+        ("coco", "all.json"),
+    ):
+        numbered = write_boxes(kind)
+        rest = "--rest " + ("object" if "values" in labels else "background")
+        cut = f"frag cut {kind}/images {kind}.frag --tile 64 --angles 0 --split train --objects true"
+        cut += " --min-share 0.01"
+        run(f"{cut} --labels ../masks/{labels} {rest}")
+        dataset = libfrag.Dataset(f"{kind}.frag", "train", objects=True)
+        ((_, objects),) = libfrag.Loader(dataset, batch_size=1)
+        assert np.array_equal(objects[0].clip(0), numbered), kind
+
+
+def check_refusals():
+    run("frag cut cells/images plain.frag --tile 32 --labels ../masks/{stem}.tif --values a=0,b=1-")
+    for line, words in (
+        (f"auto plain.frag {AUTO}", "--objects true"),
+        ("fit plain.frag --model unet-objects --input 32", "--objects true"),
+        ("auto cells --per object --frozen", "--separate"),
+    ):
+        assert words in run(f"fragtrain {line} -o refused", status=2), line
+    assert "--rest" in run(f"fragtrain auto cells -o refused {AUTO} --values cell=1-", status=3)
+    plan = json.loads(run("fragtrain auto cells -o refused --from-scratch --dry-run --json"))
+    assert "--per object" in str(plan["notes"]), plan
+
+
+def check_training():
+    """It is killed after its first job."""
+    with Service("auto", TRAIN) as auto:
+        until(Path("model/auto-training/tested.json").exists, "the first job")
+        auto.kill()
+    record = json.loads(run(f"{TRAIN} --json"))
+    assert "its training was stopped" in str(record["choices"])
+    verdict = record["verdict"]
+    assert verdict["unit"] == "object" and verdict["learned_on"]["images"] == 9, verdict
+    held = rows_of("model/held-out.csv")
+    masks = [tifffile.imread(f"cells/{row['image'].replace('images', 'masks')}") for row in held]
+    assert verdict["objects"]["labelled"] == sum(mask.max() for mask in masks)
+    assert len(held) == 9 - verdict["learned_on"]["tested_images"]
+    for words in "Its found objects", "watershed", "Caicedo":
+        assert words in Path("model/report.html").read_text()
+
+
+def check_answers():
+    """eval, the files of predict and Python agree."""
+    tested = json.loads(run("fragtrain eval model new --json"))["verdict"]
+    run("fragtrain predict model new/images -o counts.csv --map maps --geojson outlines")
+    precisions = []
+    with libfrag.Model("model", trainer=Path(BIN, "fragtrain")) as model:
+        for row in rows_of("counts.csv"):
+            name = row["image"]
+            found = tifffile.imread(f"maps/{name}.objects.tif")
+            precisions.append(precision(tifffile.imread(f"new/masks/{name}"), found))
+            outlines = json.loads(Path(f"outlines/{name}.geojson").read_text())["features"]
+            assert int(row["count_object"]) == found.max() == len(outlines)
+            result = model.predict(tifffile.imread(f"new/images/{name}"))
+            assert np.array_equal(result.objects, found) and result.counts.sum() == found.max()
+        images, masks = zip(*map(discs, range(20, 23)), strict=True)
+        assert np.isclose(model.evaluate(images, masks).score.value, np.mean(precisions))
+    assert np.isclose(tested["average_precision"], np.mean(precisions))
+    assert tested["average_precision"] > 0.7, tested
+
+
+def check_ways():
+    """The image has several parts."""
+    write_discs("wide", [30], 48, 2400)
+    line = "fragtrain predict model wide/images --precision full --objects"
+    run(f"{line} plain.csv")
+    for part in "1/2", "2/2":
+        run(f"{line} parts.csv --part {part}")
+    run(f"{line} parts.csv")
+    assert rows_of("parts.csv") == rows_of("plain.csv") != []
+    with StandingGrid() as grid:
+        grid.open()
+        for name, worker in ("pip", PipWorker), ("usual", grid.worker):
+            with worker(name):
+                until(lambda name=name: name in str(ask("/v1/grid")), "the worker")
+                run(f"{line} {name}.csv --invitation anna.json --workers-only")
+                if name == "pip":
+                    shared = "--minutes 0.01 --invitation anna.json --workers-only"
+                    run(f"fragtrain auto cells -o shared {AUTO} {shared}")
+                    assert "taken" in Path("pip.log").read_text().partition("the job has ended")[2]
+            areas = [[row["area_px2"] for row in rows_of(f"{one}.csv")] for one in (name, "plain")]
+            assert len(areas[0]) == len(areas[1]) and np.mean(np.equal(*areas)) > 0.95, name
+    assert json.loads(run("fragtrain eval shared new --json"))["verdict"]["average_precision"] > 0.5
+
+
+def check_export():
+    assert "Stretch each whole image" in run("fragtrain export model --to portable -o model.onnx")
+    assert "--geojson" in run("fragtrain export model --to qupath -o model.json", status=2)
+    manual = {}
+    page = (SOURCE / "docs/scientists/objects.md").read_text()
+    exec(re.search("```python\n(.*?)```", page, re.DOTALL)[1], manual)
+    write_discs("tile", [40], 512, 512)
+    run("fragtrain predict model tile/images --map maps --precision full")
+    image = tifffile.imread("tile/images/40.tif")
+    stretched = np.interp(image, np.percentile(image, [0.5, 99.5]), [0, 255]).round()
+    session = onnxruntime.InferenceSession("model.onnx")
+    probabilities, depth = session.run(["probabilities", "depth"], {"image": np.float32(stretched[None, None])})
+    thresholds = json.loads(session.get_modelmeta().custom_metadata_map["objects"])
+    numbers = manual["objects_of"](probabilities[0], depth[0, 0], **thresholds)
+    assert precision(tifffile.imread("maps/40.tif.objects.tif"), numbers) > 0.95
+
+
+def check_shape_and_study():
+    run("fragtrain auto cells -o mapper --from-scratch --independent --threads 1")
+    for seed in range(20, 23):
+        Path(f"wells/{seed}").mkdir(parents=True)
+        shutil.copy(f"new/images/{seed}.tif", f"wells/{seed}")
+    truth = sum(discs(seed)[1].max() for seed in range(20, 23))
+    counts, verdicts = {}, {}
+    for name, model in ("learned", "model"), ("shape", "mapper --separate object"), ("regions", "mapper"):
+        run(f"fragtrain predict {model} wells --result {name} --objects {name}.csv")
+        study = json.loads(run(f"fragtrain study {name} -o study --median mean_ch0 --json"))
+        counts[name] = sum(one["count"]["object"] for one in study["specimens"])
+        assert counts[name] == sum(row["class"] == "object" for row in rows_of(f"{name}.csv"))
+        verdicts[name] = {one["verdict"] for one in study["measures"] if one["measure"] != "share"}
+    assert counts["regions"] < 0.8 * truth and abs(counts["shape"] / truth - 1) < 0.1, counts
+    assert verdicts["shape"] == {"untested"} != verdicts["learned"], verdicts
+    assert "--separate" in run("fragtrain study shape regions -o study", status=3)
+    for line in "model wells --separate object", "mapper wells --separate cell":
+        assert "--separate" in run(f"fragtrain predict {line}", status=2)
+
+
+with tempfile.TemporaryDirectory() as work:
+    os.chdir(work)
+    os.environ.update(XDG_CACHE_HOME=work, HF_HOME=work, HF_HUB_OFFLINE="1")
+    write_discs("cells", range(9))
+    write_discs("new", range(20, 23))
+    check_labels()
+    check_refusals()
+    check_training()
+    check_answers()
+    check_export()
+    check_shape_and_study()
+    check_ways()
