@@ -38,12 +38,12 @@ bool is_speckled(const ObjectMap& objects, const ObjectMap& pieces) {
              std::ssize(spare);
 }
 
-// All values as one; the commonest must have most of their pixels.
+// All values as one; the commonest must have a fifth of their pixels.
 ObjectMap without_soft_edges(const ObjectMap& objects) {
   std::int64_t all = 0, most = 0;
   for (const MapObject& one : objects.objects())
     std::tie(all, most) = std::pair(all + one.area, std::max(most, one.area));
-  if (2 * most < all)
+  if (5 * most < all)
     throw Error(
         Errc::bad_input,
         "its values lie in specks, as in a photograph; give a mask with a number for each object");

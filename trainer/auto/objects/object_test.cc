@@ -2,10 +2,10 @@
 #include "trainer/auto/objects/object_test.h"
 
 #include <algorithm>
-#include <functional>
+#include <cmath>
 #include <map>
 #include <optional>
-#include <set>
+#include <tuple>
 #include <utility>
 
 #include "trainer/auto/pixels/network/mapped_windows.h"
@@ -78,18 +78,31 @@ std::vector<ObjectThresholds> candidates_around(const ObjectThresholds& usual) {
 // By source, for each candidate.
 using Precisions = std::map<std::uint32_t, std::vector<std::optional<double>>>;
 
-std::size_t best_candidate(const Precisions& all,
-                           const std::function<bool(std::uint32_t)>& counts) {
-  std::vector<double> gains(all.begin()->second.size());
-  double images = 0;
-  for (const auto& [source, own] : all) {
-    if (!counts(source)) continue;
-    ++images;
-    for (std::size_t i = 0; i < gains.size(); ++i)
-      gains[i] += own[i].value_or(1) - own[0].value_or(1);
+// Another than the first must gain twice the standard error over the groups, since what suits a few
+// specimens that the network has not seen need not suit the others.
+std::size_t best_candidate(const Precisions& all, const std::vector<std::uint32_t>& groups,
+                           std::optional<std::uint32_t> without) {
+  std::size_t best = 0;
+  double most = kPrecisionToChange;
+  for (std::size_t i = 1; i < all.begin()->second.size(); ++i) {
+    std::map<std::uint32_t, std::pair<double, double>> of_groups;  // the gains, and the images
+    double gain = 0, images = 0, squares = 0;
+    for (const auto& [source, own] : all) {
+      if (groups[source] == without) continue;
+      const double more = own[i].value_or(1) - own[0].value_or(1);
+      auto& [sum, count] = of_groups[groups[source]];
+      std::tie(sum, count, gain, images) =
+          std::tuple(sum + more, count + 1, gain + more, images + 1);
+    }
+    if (of_groups.size() < kTestedGroups) return 0;
+    gain /= images;
+    for (const auto& [group, own] : of_groups)
+      squares += std::pow(own.first - gain * own.second, 2);
+    const auto count = static_cast<double>(of_groups.size());
+    const double error = std::sqrt(squares * count / (count - 1)) / images;
+    if (gain > std::max(most, 2 * error)) std::tie(best, most) = std::pair(i, gain);
   }
-  const auto best = std::ranges::max_element(gains);
-  return *best > kPrecisionToChange * images ? static_cast<std::size_t>(best - gains.begin()) : 0;
+  return best;
 }
 
 }  // namespace
@@ -99,11 +112,7 @@ TestedObjects test_objects(Network& network, const LabelledImages& images,
   const ModelCard& card = network.card();
   const std::vector<std::uint32_t> sources = sources_of(windows);
   const std::vector<std::uint32_t>& groups = images.data().groups;
-  std::set<std::uint32_t> distinct;
-  for (const std::uint32_t source : sources) distinct.insert(groups[source]);
-  // What suits one or two specimens that the network has not seen need not suit the others.
-  const std::vector<ObjectThresholds> candidates =
-      distinct.size() < kTestedGroups ? std::vector{card.objects} : candidates_around(card.objects);
+  const std::vector<ObjectThresholds> candidates = candidates_around(card.objects);
   Precisions precisions;
   for (const std::uint32_t source : sources) precisions[source];
   map_windows(network, images, windows, {}, "choose",
@@ -113,16 +122,15 @@ TestedObjects test_objects(Network& network, const LabelledImages& images,
                   precisions.at(picture.source.value()).push_back(mapped.precision(one));
               });
   ImageTests tests(images, sources, card.classes);
-  map_windows(
-      network, images, windows, {}, "judge", [&](const Picture& picture, const auto& tiles) {
-        const std::uint32_t source = picture.source.value();
-        const std::size_t fair = best_candidate(
-            precisions, [&](std::uint32_t other) { return groups[other] != groups[source]; });
-        MappedObjects(card, images, picture, tiles)
-            .add_to(tests.of(source).front(), picture, tiles, candidates[fair]);
-        tests.complete(source);
-      });
-  TestedObjects made{candidates[best_candidate(precisions, [](std::uint32_t) { return true; })],
+  map_windows(network, images, windows, {}, "judge",
+              [&](const Picture& picture, const auto& tiles) {
+                const std::uint32_t source = picture.source.value();
+                const std::size_t fair = best_candidate(precisions, groups, groups[source]);
+                MappedObjects(card, images, picture, tiles)
+                    .add_to(tests.of(source).front(), picture, tiles, candidates[fair]);
+                tests.complete(source);
+              });
+  TestedObjects made{candidates[best_candidate(precisions, groups, std::nullopt)],
                      std::move(tests).joined([&](std::uint32_t source, auto own, PixelTest& all) {
                        own.front().move_to(all, images.coverage_of(source));
                      })};
