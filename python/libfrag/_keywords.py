@@ -49,6 +49,7 @@ class AutoOptions(typing.TypedDict, total=False):
     min_foreground: object
     min_share: object
     mirror_tokens: object
+    objects: object
     only_split: object
     overlap: object
     page: object
@@ -99,6 +100,7 @@ class CutOptions(typing.TypedDict, total=False):
     min_detail: object
     min_foreground: object
     min_share: object
+    objects: object
     overlap: object
     page: object
     pixel_size: object
@@ -185,13 +187,16 @@ class PredictOptions(typing.TypedDict, total=False):
     invitation: object
     leave_out: object
     map_form: object
+    objects: object
     output: object
     page: object
     part: object
     points: object
     range: object
     result: object
+    ring: object
     seed: object
+    separate: object
     shares: object
     split: object
     table: object

@@ -166,7 +166,9 @@ def mosaic(folder: Path) -> None:
             assert process.poll() is None, "the kill came too late"
             process.kill()
     run(*predict, "mosaic.tif", "--objects", "killed.csv")
-    run(*predict, "moved.tif", "--objects", "moved.csv")
+    # The part is the network alone. What follows it joins, separates and measures.
+    network, rest = (timed(*predict, "moved.tif", "--objects", "moved.csv", *more)[0] for more in (["--part", "1/1"], []))
+    print(f"the network takes {network:.1f} s, and the rest {rest / network:.2f} of that")
     whole, moved = (
         {(round(float(r["x"]) - by, 3), round(float(r["y"]) - by, 3), r["area_px2"]) for r in rows_of(f"{name}.csv")}
         for name, by in (("whole", 464), ("moved", 160))

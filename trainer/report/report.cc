@@ -92,7 +92,7 @@ std::string page_header(const Report& report) {
                      html_text(report.card.model) + "</code> for " +
                      format_count(report.card.classes.size()) + " classes";
   if (const TaskFacts& task = task_of(report.card.target); task.has_maps)
-    html += " of " + std::string(task.unit) + "s";
+    html += task.has_depths ? " of pixels, and their objects" : " of pixels";
   if (!report.record.history.empty())
     html += ", " + count_of(report.record.history.front().values.size(), "epoch");
   if (!report.record.day.empty()) html += ", weights written on " + html_text(report.record.day);

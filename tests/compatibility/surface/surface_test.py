@@ -25,6 +25,7 @@ import laboratory
 import masks
 import mirrors
 import models
+import objects
 import options
 import python_names
 import rounds
@@ -39,7 +40,7 @@ HERE = Path(__file__).resolve().parent
 STEPS = [options.observe_programs]
 STEPS += datasets.STEPS + mirrors.STEPS + training.STEPS + rounds.STEPS + python_names.STEPS
 STEPS += classifiers.STEPS + sites.STEPS + versions.STEPS + labelling.STEPS + models.STEPS
-STEPS += masks.STEPS + studies.STEPS + laboratory.STEPS + grids.STEPS
+STEPS += masks.STEPS + studies.STEPS + laboratory.STEPS + grids.STEPS + objects.STEPS
 MOST_ARGUMENTS = 20
 # Items that depend on timing or on the mistakes of a model, and that a release does not record.
 UNSTEADY = re.compile(

@@ -116,7 +116,7 @@ void ImageTest::add_objects(const DecodedSource& pixels, ObjectMap labelled, Obj
                                 static_cast<std::size_t>(column));
   const auto outlines = [&](std::size_t side) {
     return objects_[side].outlines_in(
-        box, [&](std::size_t i) { return static_cast<std::uint8_t>((*fates[side])[i]); });
+        box, [&](std::size_t i) { return static_cast<std::uint8_t>((*fates[side])[i]); }, 2);
   };
   const auto example = [&] {
     return MapExample{name_, on_screen(mirrored_part(pixels, box)), outlines(0), outlines(1)};

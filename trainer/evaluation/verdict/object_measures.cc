@@ -93,6 +93,7 @@ void measure_objects(const Trial& trial, Verdict& verdict) {
   // Objects may fill an image, so neither a guess of its pixels nor their shares say anything.
   verdict.warnings.clear();
   verdict.no_better_than_chance = false;
+  verdict.chance = 0;
   ObjectCounts all;
   for (const TestedMap& map : trial.maps) all.add(map.objects);
   if (all.labelled.empty()) return;
@@ -127,6 +128,7 @@ Grade grade_of_objects(const Verdict& verdict) {
 Json keys_of_objects(const Verdict& verdict) {
   Json json = of_pixels::keys(verdict);
   json["unit"] = task_of(Target::object).unit;
+  json["guess"]["mean_iou"] = nullptr;
   put_rating(json, "average_precision", score_of_objects(verdict));
   Json& objects = json["objects"];
   if (!verdict.objects) return json;
