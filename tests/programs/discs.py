@@ -35,7 +35,9 @@ def write_discs(folder, seeds, *size):
 
 def matches(truth, answer):
     """The matched objects at an IoU above 0.5, and the numbers of the true and the found ones."""
-    truth, answer = (np.unique(np.r_[0, m.ravel()], return_inverse=True)[1][1:] for m in (truth, answer))
+    truth, answer = (
+        np.unique(np.r_[0, m.ravel()], return_inverse=True)[1][1:] for m in (truth, answer)
+    )
     shape = truth.max() + 1, answer.max() + 1
     table = np.bincount(truth * shape[1] + answer, minlength=shape[0] * shape[1]).reshape(shape)
     sums = table.sum(1)[1:, None] + table.sum(0)[1:]

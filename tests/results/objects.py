@@ -121,13 +121,18 @@ def published(folder: Path) -> None:
     run("fragtrain", "measure", folder / "test/images", "--masks", pattern, "--objects", "a.csv")
     deep_files = sorted(Path("deep").glob(f"{folder.name}-*.tif"))
     run("fragtrain", "measure", *deep_files, "--masks", "{dir}/{stem}.mask", "--objects", "b.csv")
-    rows = {(Path(row["image"]).name, int(row["object"])): row for row in rows_of("a.csv") + rows_of("b.csv")}
+    rows = {
+        (Path(row["image"]).name, int(row["object"])): row
+        for row in rows_of("a.csv") + rows_of("b.csv")
+    }
     worst, of_diameters, count = 0.0, 0.0, 0
     for name, (stem, planes) in levels.items():
         for region in measure.regionprops(io.imread(masks[stem]), planes.transpose(1, 2, 0)):
             row = rows.pop((name, region.label))
             inside = np.atleast_2d(region.intensity_image[region.image].T).astype(float)
-            ours = [float(row[key]) for key in row if key.startswith(("mean_", "sum_")) and row[key]]
+            ours = [
+                float(row[key]) for key in row if key.startswith(("mean_", "sum_")) and row[key]
+            ]
             ours += [float(row[key]) for key in ("area_px2", "equivalent_diameter_px", "y", "x")]
             theirs = [*np.c_[inside.mean(1), inside.sum(1)].ravel(), region.area]
             theirs += [region.equivalent_diameter, *np.add(region.centroid, 0.5)]
@@ -148,7 +153,9 @@ def timed(*words: object) -> tuple[float, float]:
 def write_mosaics(folder: Path) -> None:
     """The second lacks a margin without objects, so all its parts and squares lie elsewhere."""
     crops = [io.imread(file)[:256, :256] for file in sorted((folder / "train/images").iterdir())]
-    crops = [np.interp(one, np.percentile(one, [0.5, 99.5]), [0, 255]).astype(np.uint8) for one in crops]
+    crops = [
+        np.interp(one, np.percentile(one, [0.5, 99.5]), [0, 255]).astype(np.uint8) for one in crops
+    ]
     whole = np.block([[crops[(39 * y + x) % len(crops)] for x in range(39)] for y in range(39)])
     for name, margin in ("mosaic", 464), ("moved", 160):
         tifffile.imwrite(f"{name}.tif", np.pad(whole, (margin, 624 - margin)), tile=(256, 256))
@@ -167,10 +174,16 @@ def mosaic(folder: Path) -> None:
             process.kill()
     run(*predict, "mosaic.tif", "--objects", "killed.csv")
     # The part is the network alone. What follows it joins, separates and measures.
-    network, rest = (timed(*predict, "moved.tif", "--objects", "moved.csv", *more)[0] for more in (["--part", "1/1"], []))
+    network, rest = (
+        timed(*predict, "moved.tif", "--objects", "moved.csv", *more)[0]
+        for more in (["--part", "1/1"], [])
+    )
     print(f"the network takes {network:.1f} s, and the rest {rest / network:.2f} of that")
     whole, moved = (
-        {(round(float(r["x"]) - by, 3), round(float(r["y"]) - by, 3), r["area_px2"]) for r in rows_of(f"{name}.csv")}
+        {
+            (round(float(r["x"]) - by, 3), round(float(r["y"]) - by, 3), r["area_px2"])
+            for r in rows_of(f"{name}.csv")
+        }
         for name, by in (("whole", 464), ("moved", 160))
     )
     print(
@@ -194,8 +207,8 @@ def count_by_script(dna: np.ndarray) -> int:
 
 def plate(folder: Path) -> None:
     raw = folder.parent / "plate"
-    reading = "--channel-files", "Channel1,Channel2", "--channels", 1
-    run("fragtrain", "predict", folder.name, raw, *reading, "--objects", "plate.csv", "--map", "wells")
+    options = "--channel-files Channel1,Channel2 --channels 1 --objects plate.csv --map wells"
+    run("fragtrain", "predict", folder.name, raw, *options.split())
     ratios: dict[str, list[float]] = {}
     for row in rows_of("plate.csv"):
         ratios.setdefault(row["image"], []).append(float(row["ratio_Channel1"] or "nan"))

@@ -86,14 +86,22 @@ def check_bad_masks():
         if own is not None:
             tifffile.imwrite(f"bad/{name}_masks.tif", own)
     said = json.loads(run(f"fragtrain measure bad {BESIDE} --json --skip-bad"))
-    assert [one["image"] for one in said["left_out"]] == ["absent.tif", "other.tif", "photograph.tif"], said
-    pieces = [ndimage.label(masks[name], np.ones((3, 3)))[1] for name in ("binary", "empty", "soft")]
+    assert [one["image"] for one in said["left_out"]] == [
+        "absent.tif",
+        "other.tif",
+        "photograph.tif",
+    ], said
+    pieces = [
+        ndimage.label(masks[name], np.ones((3, 3)))[1] for name in ("binary", "empty", "soft")
+    ]
     assert [one["counts"]["object"] for one in said["images"]] == pieces, said
     assert "each connected piece is an object" in str(said["warnings"]), said
     assert "for each image" in run("fragtrain measure bad --masks bad/empty_masks.tif", status=2)
     shutil.copytree("bad", "twice/a")
     shutil.copytree("bad", "twice/b")
-    assert "would both have" in run("fragtrain measure twice --masks bad/{stem}_masks.tif", status=2)
+    assert "would both have" in run(
+        "fragtrain measure twice --masks bad/{stem}_masks.tif", status=2
+    )
     Path("odd").mkdir()
     many = discs(3, 400, 400)
     for name, pixels, own in (
@@ -132,7 +140,9 @@ def write_plate():
 
 def check_study():
     wells = write_plate()
-    said = json.loads(run(f"fragtrain measure plate {BESIDE} --result measured --objects t.csv --json"))
+    said = json.loads(
+        run(f"fragtrain measure plate {BESIDE} --result measured --objects t.csv --json")
+    )
     assert "GFP/488 is saturated" in str(said["notes"]), said
     asked = "--median mean_GFP/488 --median area_um2 --above mean_GFP/488=2000"
     study = json.loads(run(f"fragtrain study measured -o study {asked} --json"))
@@ -145,7 +155,10 @@ def check_study():
     assert {one["verdict"] for one in study["measures"]} == {"untested"}
     assert "some objects are saturated" in str(study["warnings"]), study["warnings"]
     assert "another program" in study["methods"] and "ring of 3 pixels" in study["methods"]
-    both = [sorted(rows_of(file), key=lambda row: (row["image"], int(row["object"]))) for file in ("t.csv", "study/regions.csv")]
+    both = [
+        sorted(rows_of(file), key=lambda row: (row["image"], int(row["object"])))
+        for file in ("t.csv", "study/regions.csv")
+    ]
     for ours, theirs in zip(*both, strict=True):
         for key in "x", "area_um2", "weight", "sum_DAPI", "ratio_GFP/488":
             assert np.isclose(float(ours[key]), float(theirs[key])), (key, ours, theirs)

@@ -12,9 +12,10 @@ from pathlib import Path
 import numpy as np
 import tifffile
 from discs import discs, precision, rows_of, write_discs
-from programs import BIN
 from services import Service, until
 from standing_grid import StandingGrid, ask, run
+
+from programs import BIN
 
 SOURCE = Path(os.environ["FRAG_SOURCE_DIR"])
 OTHERS = Path(os.environ.get("FRAG_OTHERS", "/nowhere"), "python")
@@ -22,9 +23,10 @@ if not OTHERS.exists():
     print("SKIPPED: FRAG_OTHERS names no folder with ONNX Runtime")
     sys.exit(77)
 sys.path += [str(SOURCE / "tests/worker"), str(OTHERS)]
-import libfrag  # noqa: E402
 import onnxruntime  # noqa: E402
 from pip_workers import PipWorker  # noqa: E402
+
+import libfrag  # noqa: E402
 
 AUTO = "--per object --from-scratch --independent --threads 1"
 TRAIN = f"fragtrain auto cells -o model {AUTO} --minutes 0.4"
@@ -55,7 +57,10 @@ def write_boxes(kind):
         coco = {
             "images": [{"id": 1, "file_name": "0.tif", "width": 64, "height": 64}],
             "categories": [{"id": 1, "name": "object"}],
-            "annotations": [one | {"id": i, "segmentation": np.reshape(own, (-1, 10)).tolist()} for i, own in enumerate(rings)],
+            "annotations": [
+                one | {"id": i, "segmentation": np.reshape(own, (-1, 10)).tolist()}
+                for i, own in enumerate(rings)
+            ],
         }
         Path("coco/masks/all.json").write_text(json.dumps(coco))
     return numbered
@@ -70,7 +75,9 @@ def check_labels():
     ):
         numbered = write_boxes(kind)
         rest = "--rest " + ("object" if "values" in labels else "background")
-        cut = f"frag cut {kind}/images {kind}.frag --tile 64 --angles 0 --split train --objects true"
+        cut = (
+            f"frag cut {kind}/images {kind}.frag --tile 64 --angles 0 --split train --objects true"
+        )
         cut += " --min-share 0.01"
         run(f"{cut} --labels ../masks/{labels} {rest}")
         dataset = libfrag.Dataset(f"{kind}.frag", "train", objects=True)
@@ -163,7 +170,9 @@ def check_export():
     image = tifffile.imread("tile/images/40.tif")
     stretched = np.interp(image, np.percentile(image, [0.5, 99.5]), [0, 255]).round()
     session = onnxruntime.InferenceSession("model.onnx")
-    probabilities, depth = session.run(["probabilities", "depth"], {"image": np.float32(stretched[None, None])})
+    probabilities, depth = session.run(
+        ["probabilities", "depth"], {"image": np.float32(stretched[None, None])}
+    )
     thresholds = json.loads(session.get_modelmeta().custom_metadata_map["objects"])
     numbers = manual["objects_of"](probabilities[0], depth[0, 0], **thresholds)
     assert precision(tifffile.imread("maps/40.tif.objects.tif"), numbers) > 0.95
@@ -176,7 +185,11 @@ def check_shape_and_study():
         shutil.copy(f"new/images/{seed}.tif", f"wells/{seed}")
     truth = sum(discs(seed)[1].max() for seed in range(20, 23))
     counts, verdicts = {}, {}
-    for name, model in ("learned", "model"), ("shape", "mapper --separate object"), ("regions", "mapper"):
+    for name, model in (
+        ("learned", "model"),
+        ("shape", "mapper --separate object"),
+        ("regions", "mapper"),
+    ):
         run(f"fragtrain predict {model} wells --result {name} --objects {name}.csv")
         study = json.loads(run(f"fragtrain study {name} -o study --median mean_ch0 --json"))
         counts[name] = sum(one["count"]["object"] for one in study["specimens"])

@@ -91,8 +91,7 @@ ObjectTable ObjectTable::from_bytes(std::string bytes, std::size_t classes) {
   auto next = numbers.begin();
   for_each_number(table, [&]<class Member>(Member& member) {
     if constexpr (std::is_integral_v<Member>)
-      require(*next >= 0 &&
-              *next / 2 < static_cast<double>(std::numeric_limits<Member>::max() / 2 + 1));
+      require(*next >= 0 && *next < std::ldexp(1.0, std::numeric_limits<Member>::digits));
     member = static_cast<Member>(*next++);
   });
   for (const ConnectedRegion& one : table.shapes.regions) require(one.number < classes);
