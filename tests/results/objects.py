@@ -19,7 +19,7 @@ import numpy as np
 import tifffile
 from PIL import Image
 from pixels import learn, run
-from scipy import ndimage
+from scipy import ndimage, spatial
 from skimage import feature, filters, io, measure, segmentation
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
@@ -168,7 +168,8 @@ def mosaic(folder: Path) -> None:
     predict = "fragtrain", "predict", folder.name
     seconds, memory = timed(*predict, "mosaic.tif", "-o", "n.csv", "--objects", "whole.csv")
     for share in 0.1, 0.15, 0.15, 0.15, 0.2:
-        with subprocess.Popen([*predict, "mosaic.tif", "--objects", "killed.csv"]) as process:
+        line = [*predict, "mosaic.tif", "--objects", "killed.csv"]
+        with subprocess.Popen(line, stdout=subprocess.DEVNULL) as process:
             time.sleep(share * seconds / 2)
             assert process.poll() is None, "the kill came too late"
             process.kill()
@@ -180,20 +181,22 @@ def mosaic(folder: Path) -> None:
     )
     print(f"the network takes {network:.1f} s, and the rest {rest / network:.2f} of that")
     whole, moved = (
-        {
-            (round(float(r["x"]) - by, 3), round(float(r["y"]) - by, 3), r["area_px2"])
-            for r in rows_of(f"{name}.csv")
-        }
-        for name, by in (("whole", 464), ("moved", 160))
+        np.array(
+            [[float(r["x"]) - by, float(r["y"]) - by, float(r["area_px2"])] for r in rows_of(name)]
+        )
+        for name, by in (("whole.csv", 464), ("moved.csv", 160))
     )
+    apart, nearest = spatial.cKDTree(moved[:, :2]).query(whole[:, :2])
+    change = np.abs(moved[nearest, 2] / whole[:, 2] - 1)
     print(
         f"{len(whole)} objects in {seconds:.0f} s and {memory:.2f} GiB; "
         f"the same after kills: {rows_of('killed.csv') == rows_of('whole.csv')}; "
-        f"{100 * len(whole & moved) / len(whole):.2f} % have the same area and centroid elsewhere"
+        f"{len(moved)} in other parts, {100 * np.mean((apart < 1) & (change < 0.05)):.2f} % within "
+        f"1 px and 5 %, {100 * np.mean((apart < 0.002) & (change == 0)):.1f} % exactly"
     )
 
 
-def count_by_script(dna: np.ndarray) -> int:
+def nuclei_by_script(dna: np.ndarray) -> np.ndarray:
     """A threshold and a watershed, as a laboratory's script would do it."""
     smooth = ndimage.gaussian_filter(dna, 1)
     inside = ndimage.binary_opening(smooth > filters.threshold_otsu(np.minimum(smooth, 100)))
@@ -202,10 +205,18 @@ def count_by_script(dna: np.ndarray) -> int:
     seeds = np.zeros(dna.shape, int)
     seeds[tuple(peaks.T)] = np.arange(1, len(peaks) + 1)
     nuclei = segmentation.watershed(-smooth, seeds, mask=inside)
-    return int((np.bincount(nuclei.ravel())[1:] >= 20).sum())
+    return nuclei * (np.bincount(nuclei.ravel())[nuclei] >= 20)
+
+
+def draw_well(dna: np.ndarray, ours: np.ndarray, file: str) -> None:
+    """The image, the outlines of the script, and ours."""
+    seen = np.dstack([(dna / 255) ** 0.55] * 3)
+    panels = [segmentation.mark_boundaries(seen, one) for one in (nuclei_by_script(dna), ours)]
+    Image.fromarray(np.uint8(255 * np.hstack([seen, *panels]))).save(file)
 
 
 def plate(folder: Path) -> None:
+    """Draws each well whose count differs from the script's by over 10 %."""
     raw = folder.parent / "plate"
     options = "--channel-files Channel1,Channel2 --channels 1 --objects plate.csv --map wells"
     run("fragtrain", "predict", folder.name, raw, *options.split())
@@ -219,7 +230,9 @@ def plate(folder: Path) -> None:
         own = np.array(ratios[f"Channel1-{name}"])
         shares.setdefault(row["SBS_Controls"], []).append(np.mean(own[~np.isnan(own)] > 1.3))
         dna = np.array(Image.open(raw / f"Channel2-{name}").convert("L"), float)
-        errors[name] = len(own) / count_by_script(dna) - 1
+        errors[name] = len(own) / len(diameters(nuclei_by_script(dna))) - 1
+        if abs(errors[name]) > 0.1:
+            draw_well(dna, tifffile.imread(f"wells/Channel1-{name}.objects.tif"), f"{name}.png")
     low, high = np.array(shares["-1"]), np.array(shares["1"])
     print(
         f"Z' {1 - 3 * (low.std(ddof=1) + high.std(ddof=1)) / (high.mean() - low.mean()):.3f}; "
