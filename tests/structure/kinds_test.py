@@ -17,8 +17,9 @@ CODE = {
     for file in (ROOT / folder).rglob(f"*.{suffix}")
 }
 KIND = r'"([a-z][a-z0-9_]*)"'
-# The files whose warnings reach only verdicts on pixels, and those whose warnings reach all.
+# The files whose warnings reach only verdicts on pixels, only those on objects, and all.
 OF_PIXELS = r"trainer/(auto/(pixels/(?!fragment_)|map_network/)|evaluation/verdict/map_)"
+OF_OBJECTS = r"trainer/evaluation/verdict/object_"
 OF_ALL = r"trainer/(evaluation/(trials|verdict/verdict)|model/predict/leak_warning)\.cc"
 
 
@@ -57,7 +58,7 @@ def constructed(paths, name, takers):
 
 
 def warnings_of_verdicts(paths):
-    takers = [r"warnings\.(?:push_back\(\s*{|emplace_back\()", r"\bwarn\("]
+    takers = [r"warnings\.(?:push_back\(\s*{|emplace_back\()", r"\bwarn(?:_of_error)?\("]
     return constructed(paths, "VerdictWarning", takers)
 
 
@@ -94,13 +95,14 @@ def tables():
     """The page, the title of the table's first column, and the kinds in the code."""
     grades = literals("trainer/api/public_verdict.cc", r"kGradeNames{.*?}")
     grades |= literals("trainer/evaluation/verdict/", r'return {"\w+",\s*"[A-Z]')
-    of_items = warnings_of_verdicts(f"(?!{OF_PIXELS})trainer/") | confounders()
+    of_items = warnings_of_verdicts(f"(?!{OF_PIXELS}|{OF_OBJECTS})trainer/") | confounders()
     of_laboratory = literals("server/workbench/laboratory/", r'\bwarnings\["\w+"\] =')
     return [
         ("reference/evaluation.md", "grade", grades),
         ("reference/evaluation.md", "kind", of_items),
         ("reference/pixels.md", "grade", grades),
         ("reference/pixels.md", "warning", warnings_of_verdicts(f"{OF_PIXELS}|{OF_ALL}")),
+        ("reference/objects.md", "warning", warnings_of_verdicts(OF_OBJECTS)),
         ("reference/studies.md", "verdict", of_studies()),
         ("reference/events.md", "event", literals("libfrag/base/events.cc", r"kNames{.*?}")),
         ("reference/events.md", "kind", notices()),

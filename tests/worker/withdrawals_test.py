@@ -163,7 +163,9 @@ def check_a_worker_that_ends(stale: str, mirror: str) -> None:
                 else:
                     worker.process.send_signal(signal.SIGTERM)
                 until(lambda: not worker.runs(), "its end")
-            assert worker.log.read_text().count(UNCHECKED) == 1, worker.log.read_text()
+            # The end may also interrupt a look at the other mirror, which is then named too.
+            said = worker.log.read_text()
+            assert said.count(f"{UNCHECKED} at {origin.address},") == 1, said
 
 
 def check_no_result_follows_a_late_answer(stale: str, mirror: str) -> None:

@@ -28,13 +28,14 @@ std::string cell_of_number(double value) {
 PictureRemark remark_on_cut(const Picture& picture, const std::vector<Box>& cut) {
   const Footprint place = picture.footprint.value_or(Footprint());
   const Box& first = cut.front();
-  return {{"cut_objects",
-           "objects may be cut or lost in " + count_of(cut.size(), "place") +
-               ", because separating looks only " + format_count(Separation().last_margin) +
-               " px beyond its squares; the first is at " +
-               format_fixed(place.x + static_cast<double>(first.x) * place.pixel_width, 0) + ", " +
-               format_fixed(place.y + static_cast<double>(first.y) * place.pixel_height, 0),
-           {"for such large objects, use images with a lower magnification"}},
+  return {Notice{"cut_objects",
+                 "objects may be cut or lost in " + count_of(cut.size(), "place") +
+                     ", because separating looks only " + format_count(Separation().last_margin) +
+                     " px beyond its squares; the first is at " +
+                     format_fixed(place.x + static_cast<double>(first.x) * place.pixel_width, 0) +
+                     ", " +
+                     format_fixed(place.y + static_cast<double>(first.y) * place.pixel_height, 0),
+                 {"for such large objects, use images with a lower magnification"}},
           true};
 }
 
