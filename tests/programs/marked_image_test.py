@@ -63,6 +63,7 @@ WRITERS = [
     f"--from run {ONE}",
     f"fragtrain predict run images --map tiles --map-form ome-tiff --result classes {ONE}",
     f"fragtrain predict mapper images --map maps --geojson outlines --result measured {ONE}",
+    f"fragtrain measure images/{MARKED} --masks phases/masks/0.png --map given --result objects",
     f"fragtrain predict mapper images --points points.csv {ONE}",
     f"fragtrain predict mapper images -o stopped.csv --part 1/1 {ONE}",
     f"fragtrain predict run d.frag -o stopped-dataset.csv --part 1/1 {ONE}",
