@@ -93,7 +93,8 @@ TEST_CASE("every model accepts its smallest input and refuses a smaller one by n
     CHECK(model_size(info.name, 1, 3, info.smallest_input).operations > 0);
     if (info.smallest_input == 1) continue;
     ModelCard card = striped_card(striped_set(3, 1, info.smallest_input - 1), info.name);
-    card.shrink = info.target == Target::pixel ? 1 : 0;
+    card.target = info.target;
+    card.shrink = task_of(info.target).has_maps ? 1 : 0;
     const Error error = test::error_of([&] { Network(card, 1); });
     CHECK(error.code() == Errc::bad_input);
     CHECK(std::string(error.what())

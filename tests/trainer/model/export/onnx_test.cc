@@ -30,8 +30,8 @@ std::vector<float> by_opencv(const std::string& file, const FragmentSet& set) {
 
 TEST_CASE("OpenCV reads every convolutional network as ONNX and computes the same logits") {
   for (const ModelInfo& model : list_models()) {
-    if (model.name == kTransformer) continue;     // transformer_test.py reads it with ONNX Runtime
-    if (model.target == Target::pixel) continue;  // tests/portable/maps_test.py reads it
+    if (model.name == kTransformer) continue;      // transformer_test.py reads it with ONNX Runtime
+    if (task_of(model.target).has_maps) continue;  // maps_test.py and objects_test.py read them
     INFO(model.name);
     const std::int64_t edge = std::max<std::int64_t>(model.smallest_input, 64);
     const FragmentSet set = frag::test::striped_set(3, 1, edge);
