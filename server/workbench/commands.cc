@@ -61,9 +61,8 @@ void CommandLog::take(std::string_view line) {
     progress_ = json.value("ended", Json()) == true ? Json() : std::move(json);
     return;
   }
-  // Its further sentences are for a terminal.
   if (event && json.value(Json::json_pointer("/notice/kind"), Json()) == "expected_time")
-    announced_ = printable(event->text.substr(0, event->text.find(". ")));
+    announced_ = printable(json["notice"].value("statement", ""));
   if (event && event->kind == Event::Kind::left_out && left_out_.is_null()) left_out_ = json;
   if (event && event->kind == Event::Kind::error) {
     error_ = printable(event->text);

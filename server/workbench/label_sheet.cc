@@ -35,7 +35,8 @@ bool apply_corrections(const Corrections& corrections, const std::string& folder
   return has_changed;
 }
 
-Json labels_of_strokes(Project& project, const std::string& folder) {
+Json labels_of_strokes(Project& project, const Settings& settings) {
+  const std::string& folder = settings.folder;
   std::vector<std::string> notes;
   const std::vector<std::string> images = follow_strokes(project, folder, notes);
   require_masks_of_whole_pages(project, images);
@@ -45,6 +46,10 @@ Json labels_of_strokes(Project& project, const std::string& folder) {
   if (values.size() < 2)
     throw Error(Errc::bad_input,
                 "a classifier needs strokes of two classes or more; draw them under Paint");
+  if (settings.paints_objects() &&
+      std::ranges::none_of(values, [](const auto& one) { return is_background(one.first); }))
+    throw Error(Errc::bad_input,
+                "objects are found against a class that is named background; paint some of it");
   return {{"from", "mask"}, {"mask", pattern_of_strokes(project, folder)}, {"values", values}};
 }
 
@@ -67,12 +72,12 @@ void write_history(const fs::path& file, const LabelHistory& all, const SourceSc
 TrainingInput input_for_training(Project& project, const Settings& settings, CorrectionTable& table,
                                  bool was_seen) {
   const Recipe recipe = settings.recipe();
-  Json keys = settings.keys;
+  Json keys = settings.keys_to_learn();
   const fs::path sheet = project.work() / kLabelSheet;
   fs::remove(sheet);
   fs::remove(project.work() / kLabelHistory);
   if (settings.own == kOwnPixels) {
-    keys["labels"] = labels_of_strokes(project, settings.folder);
+    keys["labels"] = labels_of_strokes(project, settings);
     if (measured_images(project, settings.folder).empty()) return {keys};
     join_measured_images(project, settings.folder, project.work() / kJoinedImages);
     keys["labels"]["mask"] = pattern_of_joined_strokes();

@@ -185,13 +185,13 @@ Json Labelling::paint(const Json& asked, const std::string& person) {
 AssistantPlan Labelling::plan(const Settings& settings, const char* name) {
   const fs::path images = below(project_.root(), settings.folder);
   const std::string recipe_file = in_labelling(std::string(name) + ".toml");
-  Json keys = settings.keys;
+  Json keys = settings.keys_to_learn();
   keys.erase("labels");
   keys.erase("group");
   const std::string recipe = keys_to_toml(keys);
   std::vector<std::string> command{"fragtrain",        name,       images,      "-o",
                                    in_labelling(name), "--recipe", recipe_file, "--serve"};
-  if (settings.from_scratch && name == std::string_view("paint")) {
+  if ((settings.from_scratch || settings.paints_objects()) && name == std::string_view("paint")) {
     command.emplace_back("--from-scratch");
   } else if (std::string from = project_.encoder_option(settings); !from.empty()) {
     command.push_back(std::move(from));
@@ -227,8 +227,15 @@ Json Labelling::preview(const Json& question) {
     const auto [x, y] = json_get<std::array<std::int64_t, 2>>(question, "at", "preview");
     line += std::to_string(x) + "," + std::to_string(y);
   }
-  const Settings settings = project_.settings();
+  const Settings settings = project_.settings().with_own(kOwnPixels);
   AssistantPlan asked = plan(settings, "paint");
+  for (const auto& [name, value] : ClassTable(project_).values()) {
+    if (!settings.paints_objects() || !is_background(name)) continue;
+    asked.command.push_back("--background=" + std::to_string(value));
+    if (settings.least_area > 0)
+      asked.command.push_back("--least-area=" + std::to_string(settings.least_area));
+    break;
+  }
   std::string strokes = pattern_of_strokes(project_, settings.folder);
   if (const auto measured = measured_images(project_, settings.folder); !measured.empty()) {
     const fs::path joined = project_.work() / kLabelling / kJoinedImages;

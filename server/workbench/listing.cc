@@ -14,6 +14,7 @@
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/tables/folder_tables.h"
 #include "libfrag/labels/tables/table_shapes.h"
+#include "server/workbench/fields.h"
 
 namespace frag::workbench {
 namespace {
@@ -128,6 +129,9 @@ Json list_images(const fs::path& images, const Settings& settings) {
   std::erase_if(walk.files, [](const std::string& name) { return !is_utf8(name); });
   list["tables"] = tables_among(images, walk.files, settings.recipe().labels.file);
   list["files"] = walk.files;
+  list["join"] = settings.keys.contains("channel_files")
+                     ? Json()
+                     : offer_to_join(images_among(images, walk.files, settings.recipe().exclude));
   return list;
 }
 

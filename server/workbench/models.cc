@@ -45,7 +45,8 @@ void finish_model(Project& project, int number, Json made) {
   const Json facts = facts_of_model(folder);
   const Json verdict = facts.at("verdict").is_object() ? facts["verdict"] : Json::object();
   made["when"] = std::time(nullptr);
-  for (const char* key : {"grade", "balanced_accuracy", "mean_iou", "items", "unit"})
+  for (const char* key :
+       {"grade", "balanced_accuracy", "mean_iou", "average_precision", "items", "unit"})
     made[key] = verdict.value(key, Json());
   ClassTable classes(project);
   Json colours = classes.colours(facts.at("classes").get<std::vector<std::string>>());
@@ -101,7 +102,7 @@ void remove_model(Project& project, int number) {
 std::string table_of_verdict(const Project& project, int number) {
   const Json verdict = facts_of_model(project.work() / model_folder(project, number)).at("verdict");
   if (!verdict.is_object()) throw http::HttpError(404, "this model has not been tested");
-  const bool of_pixels = verdict.value("unit", "") == "pixel";
+  const bool of_pixels = verdict.contains("mean_iou");
   using Words = std::vector<std::string>;
   const Words plain = of_pixels ? Words{"groups", "dice", "labelled_share", "predicted_share"}
                                 : Words{"items", "groups"};

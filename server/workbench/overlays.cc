@@ -81,6 +81,8 @@ Json fragments_in(const ShownImage& image, const std::optional<Box>& box, const 
                   std::size_t angle, const Box& view) {
   Recipe recipe = settings.recipe();
   recipe.contrast = Contrast::stretch;  // which every image allows; no pixel is read
+  if (image.has_dyes()) recipe.picked = {0};
+  recipe.range.clear();
   Source row;
   row.page = image.page();
   row.level = static_cast<std::uint32_t>(recipe.level);

@@ -12,6 +12,7 @@
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
 #include "server/workbench/exports.h"
+#include "server/workbench/found_objects.h"
 #include "server/workbench/listing.h"
 #include "server/workbench/model_files.h"
 #include "server/workbench/models.h"
@@ -170,6 +171,9 @@ void add_labelling_routes(http::Router& router, Project& project, Labelling& lab
   });
   add("POST", "/v1/sorting", [&](Asked) { return labelling.sorting(); });
   add("POST", "/v1/preview", [&](Asked request) { return labelling.preview(json_in(request)); });
+  add("POST", "/v1/outlines", [&](Asked request) {
+    return Json{{"state", "ready"}, {"outlines", outlines_by_model(project, json_in(request))}};
+  });
   add("GET", "/v1/results/{number}/points", [&](Asked request) {
     return list_points(project, file_of_points(project, whole_number_in(request, "number")));
   });
@@ -281,8 +285,20 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
     return Json::object();
   });
   add("GET", "/v1/uploads/{number}/columns", [&](Asked request) {
-    return columns_of_upload(project, {{"upload", whole_number_in(request, "number")},
-                                       {"name", text_in(request, "name")}});
+    auto titles = cells_in_table(project, {{"upload", whole_number_in(request, "number")},
+                                          {"name", text_in(request, "name")}})[0]
+                      .get<std::vector<std::string>>();
+    std::erase(titles, "");
+    return Json(titles);
+  });
+  add("GET", "/v1/table", [&](Asked request) {
+    Json table{{"name", text_in(request, "name")}};
+    if (request.param("upload")) table["upload"] = whole_number_in(request, "upload");
+    return cells_in_table(project, table);
+  });
+  add("GET", "/v1/results/{number}/objects", [&](Asked request) {
+    return column_of_objects(project, whole_number_in(request, "number"),
+                             request.param("column").value_or(""));
   });
   add("POST", "/v1/uploads", [&](Asked) {
     return Json{{"upload", begin_upload(project, highest_in_results(project, "upload"))}};

@@ -7,14 +7,19 @@
 #include <map>
 #include <string>
 
+#include "libfrag/base/child_process.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/folder_change.h"
+#include "libfrag/base/programs.h"
+#include "libfrag/base/temporary_folder.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/message.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "libfrag/ingest/survey/folder_survey.h"
 #include "libfrag/labels/tables/folder_tables.h"
 #include "libfrag/labels/tables/named_rows.h"
+#include "server/workbench/fields.h"
+#include "server/workbench/found_objects.h"
 #include "server/workbench/models.h"
 #include "server/workbench/offered_folders.h"
 #include "server/workbench/point_counts.h"
@@ -86,6 +91,21 @@ void add_options_of_scope(const Json& asked, const fs::path& folder, Words& word
     words.push_back("--region=" + (folder / "regions/{dir}/{name}.geojson").string());
 }
 
+// Only a classifier of pixels must be told; all its classes but the background are objects.
+bool add_options_of_objects(const Json& facts, const Json& asked, Words& words) {
+  const Json unit = facts.value(Json::json_pointer("/verdict/unit"), Json());
+  if (unit != "pixel" || !json_get_or(asked, "objects", false, "task")) return unit == "object";
+  const auto classes = facts.at("classes").get<Words>();
+  if (std::ranges::none_of(classes, is_background))
+    throw http::HttpError(400, "only a model with a class named background can count objects");
+  for (const std::string& name : classes) {
+    if (!is_background(name)) words.push_back("--separate=" + name);
+  }
+  if (const int least = json_get_or(asked, "least_area", 0, "task"); least != 0)
+    words.push_back("--least-area=" + std::to_string(least));
+  return true;
+}
+
 // What suits the kind of model.
 Words options_to_classify(const Json& facts, const Json& asked, const fs::path& folder) {
   const Json verdict = facts.at("verdict").is_object() ? facts["verdict"] : Json::object();
@@ -95,7 +115,10 @@ Words options_to_classify(const Json& facts, const Json& asked, const fs::path& 
     return words;
   }
   words.insert(words.end(), {"--geojson", folder / "outlines", "--geojson-form", "regions"});
-  if (verdict.value("unit", "") == "pixel") {
+  if (add_options_of_objects(facts, asked, words)) {
+    words.insert(words.end(),
+                 {"--objects", folder / kObjectTable, "--map", folder / kMapsOfResult});
+  } else if (verdict.value("unit", "") == "pixel") {
     words.insert(words.end(), {"--points", folder / kPointTable, "--count",
                                std::to_string(kDrawnPoints), "--map", folder / kMapsOfResult});
   } else if (json_get_or(asked, "shares", true, "task")) {
@@ -187,6 +210,40 @@ Words command_for_maps(Project& project, int number, const fs::path& folder) {
   add_options_for_pixels(asked, words);
   add_options_of_scope(asked, result_folder(project, number), words);
   return project.on_device(std::move(words));
+}
+
+Json outlines_by_model(Project& project, const Json& asked) {
+  const fs::path model =
+      project.work() / model_folder(project, json_get<int>(asked, "model", "task"));
+  project.consents().check_module(model);
+  const fs::path images = project.work() / images_of_task(project, asked);
+  const auto name = json_get<std::string>(asked, "image", "task");
+  const TemporaryFolder scratch("frag-workbench");
+  const fs::path linked = scratch.path() / "images", outlines = scratch.path() / "outlines";
+  fs::path image = below(images, name);
+  // Its other channels may lie in other folders.
+  if (!link_field(images, name, project.settings(), linked).channel_files.empty()) image = linked;
+  Words words{installed_program("fragtrain"),
+              "predict",
+              model,
+              image,
+              "--geojson",
+              outlines,
+              "--geojson-form",
+              "regions"};
+  add_options_of_objects(facts_of_model(model), asked, words);
+  add_options_for_pixels(asked, words);
+  if (const double size = json_get_or(asked, "default_pixel_size", 0.0, "task"); size != 0)
+    words.push_back("--default-pixel-size=" + Json(size).dump());
+  for (const auto& [unused, region] : files_of_regions(asked, scratch.path())) {
+    write_json(scratch.path() / "region.geojson", region);
+    words.emplace_back("--region=region.geojson");
+  }
+  run_child(project.on_device(std::move(words)), scratch.path());
+  for (const fs::directory_entry& file : fs::directory_iterator(outlines)) {
+    if (file.path().extension() == ".geojson") return read_json(file);
+  }
+  throw http::HttpError(400, "this model draws no map");
 }
 
 Task prepare_applying(Project& project, const Json& asked) {

@@ -12,6 +12,7 @@
 #include "libfrag/ingest/cut/group_rule.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
+#include "server/workbench/fields.h"
 #include "server/workbench/result_folders.h"
 #include "server/workbench/shown_image.h"
 #include "server/workbench/uploads.h"
@@ -160,10 +161,11 @@ void review_predictions(Project& project, int result, const Json& reviews,
     }
     NamedRows::Row& row = table.add_row();
     // Without its own size in the table, a training would give the file the project's.
-    const double size =
-        has_own_sizes
-            ? ShownImage(file, 0, project.settings().recipe()).info().micrometres_per_pixel
-            : pixel_size;
+    const double size = has_own_sizes
+                            ? ShownImage(field_of(file.parent_path(), file.filename(), {}), 0, {})
+                                  .info()
+                                  .micrometres_per_pixel
+                            : pixel_size;
     if (size > 0) table.cell(row, "pixel_size") = Json(size).dump();
     table.cell(row, "place") = place;
     table.cell(row, "image") = image;
@@ -235,15 +237,15 @@ fs::path apply_reviews(Project& project, const Settings& settings, SourceScan& s
     LabelledFile& entry = is_new ? scan.files.emplace_back() : scan.files[places[file]];
     if (is_new) {
       if (images != joined) link_images(std::exchange(images, joined), joined, kReviewedImages);
+      const std::string& image = table.cell(row, "image");
+      entry = link_field(file.string().substr(0, file.string().size() - image.size() - 1), image,
+                         settings, joined / kReviewedImages / table.cell(row, "place"));
       entry.name = std::string(kReviewedImages) + "/" + path;
-      entry.path = joined / entry.name;
-      entry.group = group_of_review(groups, table.cell(row, "image"), entry.name);
+      entry.group = group_of_review(groups, image, entry.name);
       if (const Json size = parse_if_json(table.cell(row, "pixel_size")); size.is_number())
         entry.micrometres_per_pixel = size;
       entry.others.resize(scan.other_columns.size());
       if (has_splits) entry.split = "train";
-      make_folders(entry.path.parent_path());
-      fs::create_symlink(file, entry.path);
     } else if (!entry.class_name.empty() &&
                std::ranges::count(settings.ignored, entry.class_name) == 0) {
       // Its label stays. If that was given on this page, the prediction was seen before.

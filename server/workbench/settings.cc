@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "server/workbench/settings.h"
 
+#include <re2/re2.h>
+
+#include "libfrag/base/unicode.h"
 #include "libfrag/dataset/recipe/label_pattern.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
 #include "libfrag/ingest/cut/early_split.h"
@@ -8,8 +11,24 @@
 
 namespace frag::workbench {
 
-Recipe Settings::recipe() const {
-  return parse_recipe(keys_to_toml(keys), "the recipe");
+bool is_background(const std::string& name) {
+  return without_case(name) == "background";
+}
+
+// Its places in a file that nobody has seen would only confuse.
+Recipe Settings::recipe() const try {
+  return parse_recipe(keys_to_toml(keys), "recipe");
+} catch (const Error& error) {
+  std::string text = error.what();
+  RE2::Replace(&text, R"(^recipe(:\d+)*: )", "");
+  throw Error(error.code(), text);
+}
+
+Json Settings::keys_to_learn() const {
+  Json all = keys;
+  if (paints_objects() && !all.contains("range") && !all.contains("bits"))
+    all.emplace("contrast", "stretch");
+  return all;
 }
 
 Settings Settings::with_own(const char* kind) const {
@@ -65,7 +84,9 @@ Settings settings_of(const Json& json, const std::string& what) {
                     .replaced = json.is_object() ? json.value("replaced", Json()) : Json(),
                     .per = json_get_or(json, "per", usual.per, what),
                     .knows_specimens = json_get_or(json, "knows_specimens", false, what),
-                    .network = json_get_or(json, "network", usual.network, what)};
+                    .network = json_get_or(json, "network", usual.network, what),
+                    .least_area = json_get_or(json, "least_area", usual.least_area, what),
+                    .positive = json.is_object() ? json.value("positive", Json()) : Json()};
   const auto refuse = [&what](const char* problem) {
     throw Error(Errc::bad_input, what + ": " + problem);
   };
@@ -75,20 +96,30 @@ Settings settings_of(const Json& json, const std::string& what) {
   if (settings.minutes < 0.01 || settings.minutes > 100'000) refuse("give 0.01 to 100,000 minutes");
   if (!settings.own.empty() && settings.own != kOwnImages && settings.own != kOwnPixels)
     refuse("own must be empty, images or pixels");
-  if (!settings.per.empty() && settings.per != "group" && settings.per != "pixel")
-    refuse("per must be empty, group or pixel");
+  if (!settings.per.empty() && settings.per != "group" && settings.per != "pixel" &&
+      settings.per != "object")
+    refuse("per must be empty, group, pixel or object");
+  if (settings.least_area < 0 || settings.least_area > 1'000'000'000)
+    refuse("give a least area of 1 to 1,000,000,000 pixels");
+  if (!settings.positive.is_null()) {
+    json_get<std::string>(settings.positive, "column", what);
+    json_get<double>(settings.positive, "above", what);
+  }
+  // Without the key, the commands take all that a file has.
+  if (settings.keys.value("channels", Json()) == "all") settings.keys.erase("channels");
   if (settings.keys.contains("labels")) settings.own.clear();
   settings.recipe().validate();
   return settings;
 }
 
 Json to_json(const Settings& settings) {
-  return {{"folder", settings.folder},   {"recipe", settings.keys},
-          {"ignored", settings.ignored}, {"minutes", settings.minutes},
-          {"encoder", settings.encoder}, {"from_scratch", settings.from_scratch},
-          {"own", settings.own},         {"replaced", settings.replaced},
-          {"per", settings.per},         {"knows_specimens", settings.knows_specimens},
-          {"network", settings.network}};
+  return {{"folder", settings.folder},    {"recipe", settings.keys},
+          {"ignored", settings.ignored},  {"minutes", settings.minutes},
+          {"encoder", settings.encoder},  {"from_scratch", settings.from_scratch},
+          {"own", settings.own},          {"replaced", settings.replaced},
+          {"per", settings.per},          {"knows_specimens", settings.knows_specimens},
+          {"network", settings.network},  {"least_area", settings.least_area},
+          {"positive", settings.positive}};
 }
 
 }  // namespace frag::workbench

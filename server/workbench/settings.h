@@ -25,11 +25,19 @@ struct Settings {
   bool from_scratch = false;
   // The classes are the user's labels under Sort, or their strokes; empty: as the recipe says.
   std::string own{};
-  Json replaced{};    // the recipe's labels before those; null: it had none
-  std::string per{};  // "group" or "pixel", as `fragtrain auto --per`; empty: image or fragment
+  Json replaced{};  // the recipe's labels before those; null: it had none
+  // "group", "pixel" or "object", as `fragtrain auto --per`; empty: image or fragment.
+  std::string per{};
   bool knows_specimens = false;  // the user has answered which images belong together
   bool network = false;          // pixels are learned by a network too, as on a grid
+  int least_area = 0;            // of painted objects, as `predict --least-area`
+  Json positive{};               // the `column` and the threshold `above`; null: none
 
+  // Then a classifier of pixels learns from filters alone, whose borders are sharper than those of
+  // an encoder's patches, and its objects are separated by their shape.
+  bool paints_objects() const { return per == "object" && own == kOwnPixels; }
+  // With a stretch for painted objects, so that they are found in dim and bright images alike.
+  Json keys_to_learn() const;
   // The keys with the defaults of `frag cut`. Errors as parse_recipe().
   Recipe recipe() const;
   // The entries of `images` as `fragtrain auto` reads them. With own labels, they have no class.
@@ -41,6 +49,9 @@ struct Settings {
   // The same settings with these own labels.
   Settings with_own(const char* kind) const;
 };
+
+// Whether a painted class is the ground between the objects.
+bool is_background(const std::string& name);
 
 // Missing keys have their defaults. Errc::bad_input names `what` and the key that is wrong.
 Settings settings_of(const Json& json, const std::string& what);

@@ -14,6 +14,7 @@
 #include "libfrag/image/formats/read.h"
 #include "libfrag/ingest/cut/group_rule.h"
 #include "libfrag/ingest/cut/prepared_file.h"
+#include "server/workbench/fields.h"
 #include "server/workbench/reviews.h"
 #include "server/workbench/uploads.h"
 
@@ -31,10 +32,15 @@ NamedRows read_stroke_table(const Project& project) {
   return {project.work() / kStrokeTable, {"path"}, further};
 }
 
+// The folder, and the name below it.
+std::pair<fs::path, std::string> place_to_paint(const Project& project, const std::string& image) {
+  if (!image.starts_with(kDroppedFiles)) return {project.root(), image};
+  return {project.work() / kUploads, image.substr(kDroppedFiles.size())};
+}
+
 fs::path file_to_paint(const Project& project, const std::string& image) {
-  return image.starts_with(kDroppedFiles)
-             ? below(project.work() / kUploads, image.substr(kDroppedFiles.size()))
-             : below(project.root(), image);
+  const auto [folder, name] = place_to_paint(project, image);
+  return below(folder, name);
 }
 
 bool lies_in_folder(const std::string& image, const std::string& folder) {
@@ -61,7 +67,7 @@ PageInfo page_to_paint(const Project& project, const std::string& image) {
   const ImageFile file = ImageFile::from_path(prepared.path);
   if (file.pages() > 1 && !recipe.page)
     throw Error(Errc::bad_input, image + " has several pages; choose one under Images, Advanced");
-  return file.info(static_cast<std::uint32_t>(recipe.page.value_or(0)), recipe.picked);
+  return file.info(static_cast<std::uint32_t>(recipe.page.value_or(0)), {0});
 }
 
 // Training reads the labels of a larger page in cells anyway. Rounding keeps the proportion within
@@ -167,9 +173,9 @@ void join_measured_images(Project& project, const std::string& folder, const fs:
   }
   fs::create_symlink(all, masks / kMeasuredImages);
   for (const std::string& image : measured_images(project, folder)) {
-    const fs::path link = joined / kMeasuredImages / image;
-    make_folders(link.parent_path());
-    fs::create_symlink(file_to_paint(project, image), link);
+    const auto [from, name] = place_to_paint(project, image);
+    link_field(from, name, project.settings(),
+               joined / kMeasuredImages / image.substr(0, image.size() - name.size()));
   }
 }
 

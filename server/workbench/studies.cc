@@ -10,6 +10,7 @@
 #include "libfrag/base/child_process.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/folder_change.h"
+#include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/programs.h"
 #include "libfrag/base/temporary_folder.h"
 #include "libfrag/base/text.h"
@@ -25,7 +26,7 @@ namespace {
 namespace fs = std::filesystem;
 using Words = std::vector<std::string>;
 
-constexpr const char* kOutputOfStudy = "study";
+constexpr const char *kOutputOfStudy = "study", *kPlateTable = "plate.csv";
 
 fs::path study_folder(const Project& project, int study) {
   fs::path folder = project.work() / folder_of_task({"study", study});
@@ -66,13 +67,14 @@ Words command_of_study(const Project& project, const Json& asked, const Task& ta
       add("exclude", join({name, image}, "/"));
   }
   if (asked.contains("table")) add("table", dropped_table(project, asked["table"]));
+  if (asked.contains("plate")) add("table", folder_of_task(task) / kPlateTable);
   for (const char* key :
        {"specimen", "condition", "columns", "reference", "title", "within", "axis"})
     add(key, json_get_or(asked, key, std::string(), "study"));
   for (const char* key : {"points", "margin", "min_diameter"}) {
     if (json_get_or(asked, key, 0.0, "study") != 0) add(key, asked[key].dump());
   }
-  for (const char* key : {"leave_out", "factor", "order", "rename", "report"}) {
+  for (const char* key : {"leave_out", "factor", "order", "rename", "report", "median", "above"}) {
     for (const std::string& value : json_get_or(asked, key, Words(), "study")) add(key, value);
   }
   for (const auto& [key, flag] : {std::pair{"paired", "--paired"},
@@ -131,6 +133,9 @@ Task prepare_study(Project& project, const Json& asked) {
     ever = results_ever_in(read_json(study_folder(project, task.number) / kAsked));
   }
   command_of_study(project, asked, task);  // checks it
+  std::string plate;
+  for (const Words& row : json_get_or(asked, "plate", std::vector<Words>(), "study"))
+    plate += trainer::csv_line(row);
   for (const Json& result : asked["results"]) ever.insert(result["number"].get<int>());
   Json kept = asked;
   for (const char* key : {"command", "when", "has_new_points"}) kept.erase(key);
@@ -139,6 +144,7 @@ Task prepare_study(Project& project, const Json& asked) {
   make_folders(folder);
   fs::remove(folder / kDone);
   write_json(folder / kAsked, kept);
+  if (!plate.empty()) write_file_atomic(folder / kPlateTable, plate);
   return task;
 }
 
@@ -152,17 +158,19 @@ TaskPlan plan_study(const Project& project, const Task& task) {
   return {command, {}, finish};
 }
 
-Json columns_of_upload(const Project& project, const Json& table) {
-  const fs::path file = project.work() / dropped_table(project, table);
+Json cells_in_table(const Project& project, const Json& table) {
+  const fs::path file = table.contains("upload")
+                            ? project.work() / dropped_table(project, table)
+                            : below(below(project.root(), project.settings().folder),
+                                    json_get<std::string>(table, "name", "table"));
   const auto rate = [](std::span<const std::string> row) {
     return std::ssize(row) - std::ranges::count(row, "") > 1 ? kCompleteHeader : 0;
   };
-  Words titles;
+  Json rows = Json::array();
   read_table(read_file(file, kMaxTableBytes), file.filename(), {rate}, [&](const CsvRow& row) {
-    if (titles.empty()) titles.assign(row.fields.begin(), row.fields.end());
+    rows.push_back(Words(row.fields.begin(), row.fields.end()));
   });
-  std::erase(titles, "");
-  if (titles.size() > 1) return titles;
+  if (!rows.empty() && rate(rows[0].get<Words>()) > 0) return rows;
   throw http::HttpError(400, file.filename().string() + " needs two columns with titles; add them");
 }
 

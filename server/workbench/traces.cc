@@ -17,6 +17,7 @@
 #include "libfrag/image/formats/bio_formats.h"
 #include "libfrag/image/formats/read.h"
 #include "libfrag/image/formats/several_files.h"
+#include "libfrag/ingest/cut/channel_files.h"
 #include "libfrag/labels/image_files.h"
 #include "libfrag/labels/image_table.h"
 #include "server/workbench/offered_folders.h"
@@ -97,7 +98,6 @@ class FileLayout {
     return found;
   }
 
-  // Errors as Settings::scan().
   FileNames channels_of(const FileNames& names) const {
     FileNames found;
     if (settings_.recipe().channel_files.empty()) return found;
@@ -112,11 +112,18 @@ class FileLayout {
       if (std::ranges::any_of(channels, is_named)) found.merge(channels);
     }
     if (!rows().empty() && !rows().front().channels.empty()) return found;
-    for (const LabelledFile& entry : settings_.scan(images()).files) {
-      FileNames channels;
-      for (const fs::path& file : entry.channel_files)
-        channels.insert(file.lexically_relative(root_));
-      if (std::ranges::any_of(channels, is_named)) found.merge(channels);
+    found.merge(with_their_fields(root_, names));
+    return found;
+  }
+
+  // By the marks of their names, whether they have labels or not.
+  FileNames with_their_fields(const fs::path& folder, const FileNames& names) const {
+    const FileNames all = names_below(folder);
+    FileNames found;
+    for (const ChannelField& field :
+         find_channel_fields({all.begin(), all.end()}, settings_.recipe().channel_files).fields) {
+      if (std::ranges::any_of(field.files, [&](const auto& name) { return names.contains(name); }))
+        found.insert(field.files.begin(), field.files.end());
     }
     return found;
   }
@@ -291,6 +298,7 @@ std::map<fs::path, std::string> marks_of_files(const Project& project, const Nam
 Traces traces_of(const Project& project, NamedFiles named) {
   const FileLayout layout(project);
   named.files.merge(layout.channels_of(named.files));
+  named.uploads.merge(layout.with_their_fields(project.work() / kUploads, named.uploads));
   const auto marks = marks_of_files(project, named);
   named.files.merge(layout.masks_of(named.files));
   named.files.merge(other_files(project, named.files));

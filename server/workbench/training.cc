@@ -43,7 +43,15 @@ void keep_model(Project& project, int number, Json made) {
 std::string unit_to_learn(const Settings& settings) {
   if (settings.own == kOwnPixels) return "pixel";
   const bool has_marks = settings.recipe().labels.within_sources();
-  return has_marks == (settings.per == "pixel") ? settings.per : "";
+  return has_marks == (settings.per != "group") ? settings.per : "";
+}
+
+bool has_network_of_pixels(const Project& project) {
+  const fs::path last = project.work() / kTraining;
+  return fs::exists(last / kNetworkOfLastRun) &&
+         !(fs::exists(last / kTrainedFacts) &&
+           read_json(last / kTrainedFacts).value(Json::json_pointer("/verdict/unit"), Json()) ==
+               "object");
 }
 
 }  // namespace
@@ -97,19 +105,21 @@ TaskPlan plan_training(Project& project, int number) {
   if (fs::exists(project.work() / kClassTable)) add("--colours", kClassTable);
   const std::string unit = unit_to_learn(settings);
   if (!unit.empty()) add("--per", unit);
-  const bool on_grid = json_get_or(made, "grid", false, kMade);
-  const bool has_network = unit == "pixel" && (settings.network || on_grid);
+  const bool is_quick = settings.paints_objects();
+  const bool on_grid = json_get_or(made, "grid", false, kMade) && !is_quick;
+  const bool has_network = unit == "pixel" && !is_quick && (settings.network || on_grid);
   // With --minutes, it trains a network also where it would not by itself.
   if (has_network || settings.minutes != Settings().minutes)
     add("--minutes", Json(settings.minutes).dump());
   if (unit == "pixel" && !has_network) command.emplace_back("--frozen");
-  if (has_network && fs::exists(project.work() / kTraining / kNetworkOfLastRun))
-    command.emplace_back("--warm-start");
+  if (has_network && has_network_of_pixels(project)) command.emplace_back("--warm-start");
   if (on_grid) add("--invitation", project.consents().invitation_file());
   if (on_grid) command.emplace_back("--workers-only");
   std::vector<std::string> encoders;
-  if (settings.from_scratch) {
+  if (settings.from_scratch || is_quick) {
     command.emplace_back("--from-scratch");
+  } else if (unit == "object") {
+    encoders.emplace_back(kForMaps);
   } else {
     if (std::string from = project.encoder_option(settings); !from.empty())
       command.push_back(std::move(from));

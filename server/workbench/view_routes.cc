@@ -6,10 +6,13 @@
 #include <memory>
 
 #include "libfrag/base/file.h"
+#include "libfrag/base/text.h"
 #include "libfrag/dataset/recipe/asked_recipe.h"
 #include "libfrag/export/archive/zip.h"
 #include "libfrag/image/encode.h"
 #include "server/workbench/exports.h"
+#include "server/workbench/fields.h"
+#include "server/workbench/found_objects.h"
 #include "server/workbench/model_files.h"
 #include "server/workbench/models.h"
 #include "server/workbench/overlays.h"
@@ -34,6 +37,17 @@ bool is_joined_name(const std::string& name, const fs::path& folder) {
   return (top == kReviewedImages || top == kMeasuredImages) && !fs::exists(folder / top);
 }
 
+Brightness brightness_in(const std::string& text) {
+  constexpr double kBrightest = 1000;
+  Brightness all;
+  for (const std::string& part : split_text(text, ',')) {
+    const double factor = all.emplace_back(parse_number(part).value_or(-1));
+    if (!(factor >= 0 && factor <= kBrightest))
+      throw http::HttpError(400, "the brightness is a factor of 0 to 1,000 for each channel");
+  }
+  return all;
+}
+
 // The image that a query names: `image`, below `folder` or in an `upload`, and its `page`.
 struct AskedImage {
   AskedImage(const Project& project, const http::Request& request)
@@ -43,8 +57,11 @@ struct AskedImage {
                    ? project.work() / upload_folder(project, whole_number_in(request, "upload"))
                    : below(project.root(), request.param("folder").value_or("."))),
         name(text_in(request, "image")),
-        path(below(is_joined_name(name, folder) ? project.work() / kJoinedImages : folder, name)),
         page(whole_number_in(request, "page", static_cast<int>(recipe.page.value_or(0)))) {
+    const fs::path own = is_joined_name(name, folder) ? project.work() / kJoinedImages : folder;
+    below(own, name);  // checks it
+    entry = field_of(own, name, settings);
+    if (const auto text = request.param("brightness")) brightness = brightness_in(*text);
     if (const auto channels = request.param("read_channels"))
       recipe.picked = with_keys({}, std::vector<KeyText>{{"channels", *channels}}).picked;
   }
@@ -53,8 +70,9 @@ struct AskedImage {
   Recipe recipe;
   fs::path folder;
   std::string name;
-  fs::path path;
   std::uint32_t page;
+  LabelledFile entry;
+  Brightness brightness;
 };
 
 http::Response jpeg_of(const Image& image) {
@@ -74,7 +92,8 @@ http::Response maps_of(const Project& project, const http::Request& request, boo
   const int result = whole_number_in(request, "result");
   std::vector files = files_of_result(project, result, kMapsOfResult);
   std::erase_if(files, [&](const std::string& name) {
-    return (name.ends_with(".labels.png") || name.ends_with(".labels.ome.tif")) != are_labels;
+    return (name.ends_with(".labels.png") || name.ends_with(".labels.ome.tif") ||
+            name.ends_with(".objects.tif")) != are_labels;
   });
   if (files.empty()) throw http::HttpError(404, "this kind of model draws no such images");
   const fs::path key = project.work() / result_folder(project, result) / kLabelValues;
@@ -84,9 +103,18 @@ http::Response maps_of(const Project& project, const http::Request& request, boo
 
 Json image_json(const ShownImage& image) {
   const PageInfo& info = image.info();
+  Json channels = Json::array();
+  for (const ShownChannel& one : image.channels()) {
+    channels.push_back({{"number", one.number},
+                        {"name", one.name},
+                        {"label", one.label},
+                        {"colour", {one.colour.red, one.colour.green, one.colour.blue}}});
+  }
   return {{"width", info.width},
           {"height", info.height},
           {"bits", info.bits},
+          {"channels", std::move(channels)},
+          {"has_dyes", image.has_dyes()},
           {"page", image.page()},
           {"pages", image.file().pages()},
           {"micrometres_per_pixel", info.micrometres_per_pixel},
@@ -146,15 +174,16 @@ void add_view_routes(http::Router& router, Project& project) {
                                                                           auto answer) {
     add(path, [&project, images, answer](Asked request) {
       const AskedImage asked(project, request);
-      return answer(*images->open(asked.path, asked.page, asked.recipe), asked, request);
+      return answer(*images->open(asked.entry, asked.page, asked.recipe), asked, request);
     });
   };
   add_of_image("image", [](const ShownImage& image, const AskedImage&, Asked) {
     return Response::json(image_json(image));
   });
-  add_of_image("tile.jpg", [](const ShownImage& image, const AskedImage&, Asked request) {
+  add_of_image("tile.jpg", [](const ShownImage& image, const AskedImage& asked, Asked request) {
     return jpeg_of(image.tile(whole_number_in(request, "halvings"),
-                              whole_number_in(request, "column"), whole_number_in(request, "row")));
+                              whole_number_in(request, "column"), whole_number_in(request, "row"),
+                              asked.brightness));
   });
   add_of_image("fragments", [](const ShownImage& image, const AskedImage& asked, Asked request) {
     const Box view = box_in(request, "view").value_or(Box{0, 0, kMaxEdge, kMaxEdge});
@@ -167,8 +196,13 @@ void add_view_routes(http::Router& router, Project& project) {
   add("thumbnail.jpg", [&project](Asked request) {
     constexpr std::int64_t kEdge = 256;
     const AskedImage asked(project, request);
-    return jpeg_of(
-        ShownImage(asked.path, asked.page, asked.recipe).thumbnail(box_in(request, "box"), kEdge));
+    const ShownImage image(asked.entry, asked.page, asked.recipe);
+    const std::optional<Box> box = box_in(request, "box");
+    Image thumbnail = image.thumbnail(box, kEdge, asked.brightness);
+    if (request.param("result"))
+      overlay_map(project, whole_number_in(request, "result"), text_in(request, "source"),
+                  image.box_of_thumbnail(box), thumbnail);
+    return jpeg_of(thumbnail);
   });
   add("outlines.zip", [&project](Asked request) {
     return zip_of(files_of_result(project, whole_number_in(request, "result"), "outlines"));

@@ -2,6 +2,7 @@
 //
 // The directories of a TIFF file and how they belong together.
 #include "libfrag/base/error.h"
+#include "libfrag/image/formats/tiff_tags/channel_looks.h"
 #include "libfrag/image/formats/tiff_tags/layout.h"
 #include "libfrag/image/formats/tiff_tags/microscope.h"
 #include "libfrag/image/formats/tiff_tags/ome.h"
@@ -22,6 +23,7 @@ FRAG_FUZZ(bytes) {
       __builtin_trap();
   } catch (const frag::Error&) {
   }
+  if (looks_of_channels(frag::TiffTags(bytes), 3).size() != 3) __builtin_trap();
   std::size_t planes = 0;
   for (const frag::OmeImage& image : frag::read_ome(bytes, kMost, 1)) planes += image.planes.size();
   if (planes > kMost) __builtin_trap();

@@ -213,6 +213,12 @@ if(FRAG_TRAINER)
     SCRIPT frag/workbench_labelling_test.py ARGS sorting)
   frag_script_test("frag workbench leads from strokes to shares with intervals" PRELOADED
     SCRIPT frag/workbench_labelling_test.py ARGS painting)
+  frag_script_test("frag workbench shows and paints files with many channels"
+    SCRIPT frag/workbench_objects_test.py ARGS channels)
+  frag_script_test("frag workbench learns objects from masks" PRELOADED
+    SCRIPT frag/workbench_objects_test.py ARGS masks)
+  frag_script_test("frag laboratory leads from a plate to the positive share by dose"
+    SCRIPT frag/workbench_objects_test.py ARGS plate)
   frag_script_test("frag workbench loses no label, and tells of changed ones" PRELOADED
     SCRIPT frag/workbench_keeping_test.py)
   frag_script_test("frag workbench keeps to its limits, and reads slides in parts"

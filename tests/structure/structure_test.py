@@ -12,6 +12,7 @@ import os
 import re
 import sys
 import tempfile
+from pathlib import Path
 
 FOLDERS = ("libfrag", "python", "server", "tools", "trainer")
 LICENSE = "// SPDX-License-Identifier: Apache-2.0"
@@ -233,6 +234,17 @@ def check_cycles(edges, allowed):
     return problems
 
 
+def check_scripts(root):
+    """The scripts of a page import each other in no circle."""
+    edges = collections.defaultdict(list)
+    for file in sorted(Path(root).glob("server/*/web/*.js")):
+        path = file.relative_to(root)
+        for number, line in enumerate(file.read_text(encoding="utf-8").splitlines(), 1):
+            if imported := re.search(r'from "\./(\w+\.js)";$', line):
+                edges[str(path), str(path.with_name(imported[1]))].append(f"{path}:{number}")
+    return check_cycles(edges, lambda cycle: False)
+
+
 def check_openings(sources):
     problems = []
     for path, lines in sources.items():
@@ -304,7 +316,7 @@ def check(root):
                 problems += check_library(path, number, name, modules)
     problems += check_cycles(edges, is_split_unit)
     problems += check_cycles(headers, lambda cycle: False)
-    problems += check_openings(sources)
+    problems += check_openings(sources) + check_scripts(root)
     return problems + check_named_files(sources) + check_printing(sources) + check_auto(sources)
 
 

@@ -44,7 +44,7 @@ std::string key_of_outputs(const PredictOptions& given, const std::vector<std::s
                  given.groups_table.empty(), given.map_folder.string(),
                  given.outline_folder.string(), given.map_form, given.outline_form, given.leave_out,
                  given.result_folder.string(), given.separate, given.objects_table.empty(),
-                 given.ring}));
+                 given.ring, given.least_area}));
 }
 
 // The same, however they are spelt.

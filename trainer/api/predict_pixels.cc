@@ -53,7 +53,7 @@ class NoParts final : public ImageParts {
 
 Separated separation_of(const ModelCard& card, const PredictInput& input,
                         const PredictOptions& options) {
-  Separated made = separated_by(card, options.separate);
+  Separated made = separated_by(card, options.separate, options.least_area);
   if (!input.masks.empty()) made.by = Separated::By::masks;
   return made;
 }
@@ -346,9 +346,9 @@ class PixelPrediction final : public PredictRun {
            "pixels; for area fractions, count each magnification by itself",
            true});
     }
-    tell_remark({"look at the points in " + page_of_table(table).string() +
-                 ", write their classes into " + table + ", and run: fragtrain count " +
-                 shell_word(table)});
+    tell_remark({{"drawn_points", "look at the points in " + page_of_table(table).string() +
+                                      ", write their classes into " + table +
+                                      ", and run: fragtrain count " + shell_word(table)}});
   }
 
   const std::string& name_;

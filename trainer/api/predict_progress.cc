@@ -46,13 +46,12 @@ void PredictProgress::announce(std::span<const Picture> pictures, double seconds
   if (!options_.invitation.empty() && !options_.workers_only) text += "; workers shorten it";
   if (compute_device() != "cpu") text += "; the GPU is faster";
   if (!options_.compute_all) text += "; even regions such as glass take less";
+  const Notice notice("expected_time", text, {}, {{"seconds", all}});
   if (all >= kLong) text += ". To shorten it, " + ways_to_shorten();
   text += folder_to_resume(options_).empty()
               ? ". Only with " + spelled("--output") + " can it go on after a stop"
               : ". After a stop, the same command goes on";
-  tell({.kind = Event::Kind::status,
-        .text = text,
-        .notice = {"expected_time", text, {}, {{"seconds", all}}}});
+  tell({.kind = Event::Kind::status, .text = text, .notice = notice});
 }
 
 void PredictProgress::advance(const Picture& picture, double share) {

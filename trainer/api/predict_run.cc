@@ -72,9 +72,10 @@ PredictRun::PredictRun(const ModelCard& card, const PredictInput& input,
   };
   refuse_if(!task_of(card.target).has_maps &&
                 (!options.separate.empty() || !options.objects_table.empty() ||
-                 options.ring != kUsualRing),
+                 options.ring != kUsualRing || options.least_area != 0),
             "only a model of pixels or objects finds objects; leave out " + spelled("--objects") +
-                ", " + spelled("--separate") + " and " + spelled("--ring"));
+                ", " + spelled("--separate") + ", " + spelled("--least-area") + " and " +
+                spelled("--ring"));
   const bool has_grid = !options.invitation.empty(), has_part = !options.part.empty();
   refuse_if(has_grid && has_part, "a grid divides the work itself; leave out " + spelled("--part") +
                                       " or " + spelled("--invitation"));

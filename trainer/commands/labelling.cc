@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <cstdio>
 #include <memory>
+#include <numeric>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
+#include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/encode.h"
 #include "trainer/auto/labelling/painter.h"
@@ -16,6 +18,7 @@
 #include "trainer/auto/prepare/preparing.h"
 #include "trainer/commands/commands.h"
 #include "trainer/commands/standard_input.h"
+#include "trainer/evaluation/metrics/region_sizes.h"
 
 namespace frag::trainer {
 namespace {
@@ -25,6 +28,7 @@ struct LabellingArguments {
   std::string labels;
   std::string shown, place;
   double minutes = 10;
+  int background = 0, least_area = static_cast<int>(kLeastRegionArea);
   bool serves = false;
   bool json = false;
   int threads = 0;
@@ -107,6 +111,16 @@ std::optional<Point> place_in(const std::string& text) {
   throw Error(Errc::usage, in_quotes(text) + " is no place; give X,Y in pixels, as in 4000,2500");
 }
 
+// A speck has less than a fifth of the area of the object in which the median pixel lies.
+Json objects_json(std::vector<std::int64_t> areas) {
+  std::ranges::sort(areas);
+  std::int64_t left = std::reduce(areas.begin(), areas.end()) / 2, typical = 0;
+  for (auto next = areas.begin(); left > 0; left -= typical) typical = *next++;
+  return {{"count", areas.size()},
+          {"speck_area", typical / 5},
+          {"specks", std::ranges::lower_bound(areas, typical / 5) - areas.begin()}};
+}
+
 void run_paint(const LabellingArguments& arguments) {
   if (arguments.shown.empty() != arguments.serves)
     throw Error(Errc::usage, "name an image with --show, or give --serve");
@@ -115,7 +129,13 @@ void run_paint(const LabellingArguments& arguments) {
                 "--labels must lead from an image to its mask, as in 'strokes/{stem}.png'");
   LabellingRequest request = arguments.request;
   request.encoder.depths = "none";
-  Painter painter(request, arguments.labels);
+  std::optional<PaintedObjects> objects;
+  if (arguments.background > 0)
+    objects = {static_cast<std::uint8_t>(arguments.background),
+               static_cast<double>(arguments.least_area)};
+  warn_of_unused({{"--least-area", !objects && arguments.least_area != kLeastRegionArea}},
+                 "only --background shows objects");
+  Painter painter(request, arguments.labels, objects);
   const std::filesystem::path file = request.folder / "preview.png";
   const auto answer = [&](const std::string& line) {
     const std::size_t tab = std::min(line.rfind('\t'), line.size());
@@ -128,7 +148,8 @@ void run_paint(const LabellingArguments& arguments) {
     return Json{{"image", name},
                 {"preview", has_classes ? Json(file.string()) : Json()},
                 {"box", preview.box},
-                {"used", preview.used}};
+                {"used", preview.used},
+                {"objects", objects && has_classes ? objects_json(preview.areas) : Json()}};
   };
   if (arguments.serves) return serve_lines(answer);
   const Json json = answer(arguments.shown);
@@ -194,6 +215,18 @@ void add_paint(cli::Command& program) {
               "Of an image with over 16 megapixels, show the part around this pixel")
       .value_name("X,Y")
       .default_text("its middle");
+  command
+      .option("--background", arguments->background,
+              "Value of the background in the masks; show the outlines of all other objects, "
+              "separated by their shape")
+      .value_name("VALUE")
+      .range(1, 254)
+      .default_text("show the classes");
+  command
+      .option("--least-area", arguments->least_area,
+              "Area in pixels below which such an object is dropped as a speck")
+      .value_name("PIXELS")
+      .range(1, 1'000'000'000);
   command.flag("--from-scratch", arguments->request.from_scratch,
                "Use no encoder, but filters alone");
   command.main_options({"--output", "--labels", "--show", "--from-scratch", "--serve"});

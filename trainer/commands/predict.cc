@@ -114,6 +114,11 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
               "shape; may be repeated")
       .value_name("CLASS")
       .one_value_each();
+  command
+      .option("--least-area", options.least_area,
+              "With --separate: area in pixels below which an object is dropped as a speck")
+      .value_name("PIXELS")
+      .default_text("10");
   command.flag("--shares", options.shares, "Also give the area fraction of each class in an image");
   const cli::Option maps =
       command

@@ -52,10 +52,11 @@ void join_results(Study& study) {
                                        " were measured by different models, whose errors differ; "
                                        "measure all images with one of them");
     if (one.separated != first.separated)
-      throw Error(Errc::bad_input, both +
-                                       " do not separate the same classes, so their counts cannot "
-                                       "be compared; measure all images with the same " +
-                                       spelled("--separate"));
+      throw Error(Errc::bad_input,
+                  both +
+                      " do not separate their objects alike, so their counts cannot "
+                      "be compared; measure all images with the same " +
+                      spelled("--separate") + " and " + spelled("--least-area"));
     if (options.leave_out.empty() && !std::ranges::is_permutation(one.leave_out, first.leave_out))
       throw Error(Errc::usage, both +
                                    " leave out different classes; name those of the study with " +

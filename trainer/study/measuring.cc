@@ -123,7 +123,8 @@ class StudyMeasuring {
     for (StudyMeasure& one : study_.measures) {
       const std::string& name = study_.model().classes[one.number];
       one.is_reported = study_.options.report.empty();
-      for (const std::string& word : {one.key + ":" + name, one.key, name}) {
+      const std::string kind = one.question ? one.key.substr(0, one.key.find('_')) : one.key;
+      for (const std::string& word : {one.key + ":" + name, one.key, kind, name}) {
         one.is_reported = one.is_reported || std::ranges::count(study_.options.report, word) > 0;
         if (std::ranges::count(known, word) == 0) known.push_back(word);
       }

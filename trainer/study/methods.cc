@@ -176,7 +176,8 @@ class StudyMethods {
     if (separated.by == Separated::By::shape)
       say("Objects of " + listed_in_words(separated.classes) +
           " that touch were separated by a watershed on their smoothed distance from the other "
-          "classes, and those below 10 pixels were dropped.");
+          "classes, and those below " +
+          std::to_string(separated.least_area) + " pixels were dropped.");
     say("Each object is a region" + (study_.least_diameter > 0 ? " if it has " + least : "") + ".");
   }
 
@@ -189,6 +190,10 @@ class StudyMethods {
     if (!of_shapes.empty())
       say("These regions gave " + listed_in_words({of_shapes.begin(), of_shapes.end()}) +
           " of each specimen.");
+    if (std::ranges::any_of(measures_, [](const StudyMeasure* one) {
+          return one->question && one->question->kind == ObjectQuestion::Kind::above;
+        }))
+      say("A threshold was the same for all images.");
     if (reports(ObjectQuestion().key()))
       say("The count per image includes the objects at the edge.");
     if (of_levels.empty()) return;

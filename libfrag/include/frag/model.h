@@ -126,6 +126,8 @@ struct PredictOptions {
   // To write, with a row for each object, or else for each connected region; empty: none.
   std::filesystem::path objects_table{};
   int ring = 3;  // the width in pixels of the ring around each
+  // With `separate`: smaller objects are dropped as specks. In pixels of the map; 0 means 10.
+  int least_area = 0;
 };
 
 // A larger image gets no map in memory, but a warning. A map of probabilities may have four times

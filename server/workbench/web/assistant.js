@@ -2,8 +2,9 @@
 //
 // Asks a command that stays running, and shows its progress while it starts.
 import { make, pause } from "./asking.js";
-import { sentence, with_notices } from "./notices.js";
+import { sentence } from "./notices.js";
 import { project, send, text_of_error } from "./project.js";
+import { with_notices } from "./records.js";
 import { progress_of, show_assisting } from "./task.js";
 import { button, command_details } from "./words.js";
 

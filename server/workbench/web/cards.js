@@ -7,9 +7,12 @@ import { button, option } from "./words.js";
 
 const AT_ONCE = 60;
 
+// That of an image with a map has its overlay.
 export function thumbnail(item, onclick) {
+  const { pixels, result, image: source } = item;
+  const overlay = pixels ? { result: result.number, source, when: result.when } : {};
   const image = make("img", {
-    src: address("thumbnail.jpg", item),
+    src: address("thumbnail.jpg", item, overlay),
     alt: item.name,
     loading: "lazy",
   });

@@ -2,11 +2,12 @@
 //
 // The last view of each task: new images in, their classes or area fractions out.
 import { add_images } from "./adding.js";
-import { $, get_json, make } from "./asking.js";
+import { has_shares, name_of_result, place_of } from "./applying.js";
+import { $, get_json, make, number } from "./asking.js";
 import { show_count } from "./counting.js";
 import { dropped_files, limit_text, upload, when_chosen } from "./dropping.js";
 import { is_model, open_model } from "./model_actions.js";
-import { with_notices } from "./notices.js";
+import { objects_of } from "./object_columns.js";
 import {
   attempt,
   choose_model,
@@ -27,10 +28,10 @@ import {
   tell,
   work_file,
 } from "./project.js";
+import { with_notices } from "./records.js";
 import { ask_for_regions } from "./regions.js";
 import {
   chosen_options,
-  has_old_scale,
   scale_for,
   scale_of_folder,
   show_options,
@@ -40,7 +41,8 @@ import {
 import { show_answers } from "./result_table.js";
 import { use_table } from "./study_view.js";
 import { running, start_task } from "./task.js";
-import { accuracy_text, grade_text } from "./verdict.js";
+import { by_threshold } from "./threshold.js";
+import { accuracy_text, beside_map, grade_text } from "./verdict.js";
 import { is_shown, place, show_view } from "./views.js";
 import {
   command_details,
@@ -51,16 +53,9 @@ import {
   refill,
   sorted_into,
   swatch,
-  time_text,
 } from "./words.js";
 
 const MOST_NOTES = 20;
-
-const place_of = ({ upload: number, folder }) => (number ? { upload: number } : { folder });
-
-// A model of whole images has never learned which part of one shows its class, unless they are
-// tiles of the new images.
-const has_shares = (made, { tile }) => tile > 0 || !["image", "group"].includes(made?.unit);
 
 const classify = ({ regions = {}, ...images }) =>
   start_task({
@@ -72,19 +67,6 @@ const classify = ({ regions = {}, ...images }) =>
     ...images,
     ...scale_for(images),
   });
-
-// With the options of that result, as far as they suit the model. `begun` is as in start_task().
-export async function measure_again(result, model, begun) {
-  const { name, regions, reading, folder, compute_all } = result;
-  const scale = has_old_scale(result) ? scale_for({ folder, pixel_size: 0 }) : result;
-  const { pixel_size, default_pixel_size } = scale;
-  const { classes } = await get_json(`v1/models/${model.number}`);
-  const tile = model.unit === "image" ? result.tile : undefined;
-  const leave_out = result.leave_out?.filter((one) => classes.includes(one));
-  const same = { name, regions, reading, pixel_size, default_pixel_size, compute_all, tile };
-  const task = { do: "classify", model: model.number, again: result.number, ...place_of(result) };
-  await start_task({ ...task, ...same, leave_out, shares: has_shares(model, same) }, begun);
-}
 
 // Until they have a result, the last images and their regions can be used again.
 async function take_images(images, draws = $("regions-first").checked) {
@@ -108,9 +90,6 @@ function name_for(files) {
   return [...first].slice(0, 80).join("") + (others.length ? ` and ${others.length} more` : "");
 }
 
-export const name_of_result = ({ name, folder, when }) =>
-  name || (folder === "." ? "All images" : (folder ?? time_text(when)));
-
 // `files` may be a promise.
 const classify_files = (files) =>
   attempt(async () => {
@@ -121,8 +100,9 @@ const classify_files = (files) =>
     await take_images({ ...(await upload(await files)), name: name_for(await files) });
   });
 
-let shown = null; // the result, with its `items`, `of_pixels`, `of_groups` and `colour_of`
-export const shown_result = () => shown;
+// The result, with its `items`, `of_pixels`, `of_groups` and `colour_of`. If it has objects, it
+// also has the `columns` of their table.
+let shown = null;
 
 // Of each class in all images together, as the map has it.
 function mapped_areas({ classes, images }, left_out = []) {
@@ -147,17 +127,20 @@ function show_counts() {
     name_of_model(project.models.find((one) => one.number === model) ?? { number: model }) +
     (doubtful.length ? `; ${doubtful.length} to check` : "");
   const classes = sorted_into(of_pixels ? [] : items, (item) => reviewed(item) ?? item.class);
+  const counts = [...classes].map(([name, own]) => [name, own.length]);
+  for (const name of Object.keys(items[0]?.counts ?? {}))
+    counts.push([name, items.reduce((sum, item) => sum + item.counts[name], 0)]);
   $("found-counts").replaceChildren(
-    ...[...classes].map(([name, own]) =>
-      make("span", {}, swatch(colour_of(name)), `${name}: ${own.length}`),
+    ...counts.map(([name, count]) =>
+      make("span", {}, swatch(colour_of(name)), `${name}: ${number(count)}`),
     ),
     !of_pixels && items.some(reviewed) ? make("span", { class: "soft" }, "with your reviews") : "",
   );
 }
 
 // Gives each item what result_table.js needs to confirm or correct its class.
-async function add_reviews(items, { number }, classes) {
-  const path = `v1/results/${number}/reviews`;
+async function add_reviews(items, result, classes) {
+  const path = `v1/results/${result.number}/reviews`;
   let reviews = await get_json(path);
   const store = (image, name, is_new) =>
     in_order(async () => {
@@ -273,7 +256,7 @@ function show_notes({ hidden, regions }, record) {
         "the least sure come first",
     );
   // The page has its own words for the first, and a button for the second.
-  const is_needless = (text) => text.kind === "all_doubtful" || /fragtrain count /.test(text);
+  const is_needless = (text) => ["all_doubtful", "drawn_points"].includes(text.kind);
   const plain = (texts) => texts.filter((text) => !is_needless(text)).map(with_remedy);
   $("found-notes").replaceChildren(
     ...[...lacking, ...plain(warnings)].map((parts) => make("li", { class: "bad" }, ...parts)),
@@ -282,10 +265,10 @@ function show_notes({ hidden, regions }, record) {
 }
 
 // Without a number: the one from before a reload, or the newest.
-export async function choose_result(number = Number(remembered("result"))) {
-  const result = project.results.find((one) => one.number === number) ?? project.results.at(-1);
+export async function choose_result(wanted = Number(remembered("result"))) {
+  const result = project.results.find((one) => one.number === wanted) ?? project.results.at(-1);
   if (!result) {
-    shown = null;
+    shown = project.result = null;
     $("found").hidden = true;
     return tell("progress");
   }
@@ -297,6 +280,9 @@ export async function choose_result(number = Number(remembered("result"))) {
   const colour_of = colours_of_model(made, classes);
   const of_pixels = found.images.some((row) => row.pixels),
     of_groups = !found.images.some((row) => row.geojson);
+  const { columns } = found.images[0]?.counts ? await objects_of(result) : {};
+  const judged = of_pixels && made && with_notices(await get_json(`v1/models/${made.number}`));
+  if (Number(remembered("result")) !== result.number) return;
   const items = found.images.map((row) => ({
     ...item_for(row.image, place_of(result)),
     class: undefined, // a classifier of pixels gives none
@@ -305,16 +291,19 @@ export async function choose_result(number = Number(remembered("result"))) {
     entry: null,
     shares: of_pixels || has_shares(made, result) ? row.shares : undefined,
     outlines: row.geojson && work_file(row.geojson),
+    by_threshold: columns && ((objects) => by_threshold({ ...result, columns }, row.image, objects)),
+    judged: of_pixels && (() => beside_map(made, judged?.verdict)),
     result,
   }));
   const is_as_in_training = !result.regions && !result.reading && !result.tile;
   if (made?.unit === "image" && is_as_in_training && items.every(({ page, box }) => !page && !box))
     await add_reviews(items, result, classes);
-  shown = { ...result, items, of_pixels, of_groups, colour_of };
+  shown = project.result = { ...result, items, of_pixels, of_groups, colour_of, columns };
   $("found").hidden = false;
   $("result-name").value = name_of_result(result);
   $("review").hidden = !items[0]?.review;
-  $("found-count").hidden = !of_pixels;
+  $("found-count").hidden = !of_pixels || Boolean(columns);
+  $("found-objects").hidden = !columns;
   $("fractions-title").textContent =
     `Area fractions of ${result.regions ? "the drawn regions" : "all these images"}`;
   show_counts();
@@ -323,7 +312,7 @@ export async function choose_result(number = Number(remembered("result"))) {
   show_answers(items);
   show_list();
   show_model();
-  if (of_pixels)
+  if (of_pixels && !columns)
     await show_count({
       number: result.number,
       classes,

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The table of which class was taken for which: a matrix for a few classes, else a list with the
-// commonest mistakes first. For pixels, it has the overlap of each class.
+// commonest mistakes first. For pixels, it has the overlap of each class, and for objects their
+// fates.
 import { make, number } from "./asking.js";
 import { button, percent, percent_range, swatch } from "./words.js";
 
@@ -89,6 +90,27 @@ function overlaps(classes, named) {
   ];
 }
 
+function fates({ labelled, ...counts }) {
+  const meanings = {
+    matched: "Found",
+    missed: "Missed",
+    merged: "Merged with another",
+    split: "Split",
+    invented: "Invented in addition",
+  };
+  const row_of = ([key, text]) =>
+    row(
+      make("th", { scope: "row" }, text),
+      make("td", {}, number(counts[key])),
+      make("td", {}, percent(counts[key] / labelled)),
+    );
+  return [
+    "An object is found if its outline and its label overlap by more than half of their union.",
+    titles("Objects", "Count", `Of the ${number(labelled)} labelled ones`),
+    Object.entries(meanings).map(row_of),
+  ];
+}
+
 // `choose` takes a title, a class and its answer, or is null if the cells are no buttons.
 export function show_confusion(table, verdict, colour_of, choose) {
   if (!verdict?.estimated && !verdict?.images)
@@ -96,7 +118,9 @@ export function show_confusion(table, verdict, colour_of, choose) {
   const { classes, unit } = verdict;
   const named = (name) => [swatch(colour_of(name)), name];
   const of_images = classes.length > MOST_IN_MATRIX ? list : matrix;
-  const [caption, head, rows] = (unit === "pixel" ? overlaps : of_images)(classes, named, choose);
+  const [caption, head, rows] = verdict.objects
+    ? fates(verdict.objects)
+    : (["pixel", "object"].includes(unit) ? overlaps : of_images)(classes, named, choose);
   table.replaceChildren(
     make("caption", {}, caption, choose ? " A count opens its images." : ""),
     make("thead", {}, row(...head)),

@@ -4,8 +4,9 @@
 // area fractions by them. The model's map is never shown meanwhile.
 import { $, get_json, make, number } from "./asking.js";
 import { class_of_key, key_mark } from "./class_list.js";
-import { for_page, with_notices } from "./notices.js";
+import { for_page } from "./notices.js";
 import { in_order, item_for, project, send, tell } from "./project.js";
+import { with_notices } from "./records.js";
 import { say_in_viewer, step, view_items } from "./viewer.js";
 import { area_text, colour_at, count_of, list_button, refill, swatch } from "./words.js";
 

@@ -8,6 +8,7 @@ const KINDS = [
   ["mixed_scales", /differ in pixel size/],
   ["copies_in_two_classes", /^the same image is in two/],
   ["all_doubtful", /"doubt"/],
+  ["drawn_points", /fragtrain count /],
 ];
 
 // Verdicts up to 0.5.0 say "share" for an area fraction.
@@ -28,7 +29,7 @@ function reword(record) {
 // The notices of any record, each with its place. It may change the words of an earlier one.
 export function placed_notices(record) {
   const { notices } = record;
-  if (notices?.every((one) => one.in)) return notices;
+  if (notices?.length && notices.every((one) => one.in)) return notices;
   if (!notices) reword(record);
   const notice_of = (text) =>
     notices?.find((one) => one.text === text) ?? {

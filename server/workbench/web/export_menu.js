@@ -2,7 +2,6 @@
 //
 // The Export menu: all that can be saved of the result, the model and the labels that are shown.
 import { $, make } from "./asking.js";
-import { shown_result } from "./classify_view.js";
 import { counted_points } from "./counting.js";
 import { own } from "./own_labels.js";
 import { attempt, name_of_model, on, project, work_file } from "./project.js";
@@ -37,7 +36,9 @@ function element_of({ id, title, about, href, name: ending, task, lacks }) {
 function entries_of_result(result) {
   if (!result)
     return [{ id: "table", title: "Tables and images", lacks: "Use a model on images first." }];
-  const { number, of_pixels, of_groups, has_maps } = result;
+  const { number, of_pixels, of_groups, has_maps, columns: has_objects } = result;
+  const has_points = of_pixels && !has_objects;
+  const figures = has_objects ? "Counts" : "Area fractions";
   const query = `?result=${number}`;
   const { folder, recipe } = project.settings;
   const has_specimens = result.suits_studies && result.folder === folder && recipe.group;
@@ -51,12 +52,19 @@ function entries_of_result(result) {
   return [
     {
       id: "table",
-      title: of_pixels ? "Area fractions of each image" : "Classes and probabilities",
+      title: of_pixels ? `${figures} of each image` : "Classes and probabilities",
       about: `A CSV table, with ${of_pixels ? "a row for each" : "your reviews"}.`,
       href: `${project.files}classes.csv${query}`,
       name: `${of_pixels ? "areas" : "classes"}-${number}.csv`,
     },
-    of_pixels && {
+    has_objects && {
+      id: "objects",
+      title: "Each object",
+      about: "A CSV table with its size, its shape and its levels in every channel.",
+      href: work_file(`results/${number}/objects.csv`),
+      name: `objects-${number}.csv`,
+    },
+    has_points && {
       id: "specimens",
       title: "Area fractions of each specimen",
       about: "A CSV table, not corrected. The step Study adds verdicts and intervals.",
@@ -64,7 +72,7 @@ function entries_of_result(result) {
       name: `specimens-${number}.csv`,
       lacks: !has_specimens && "The step Study names the specimens, and has this table.",
     },
-    of_pixels && {
+    has_points && {
       id: "fractions",
       title: "Area fractions with intervals",
       about: "A CSV table, corrected by your points.",
@@ -72,7 +80,7 @@ function entries_of_result(result) {
       name: `fractions-${number}.csv`,
       lacks: !counted_points() && "Count points first.",
     },
-    of_pixels && {
+    has_points && {
       id: "count",
       title: "Report of the point count",
       about: "One page with these area fractions and their Methods.",
@@ -83,7 +91,9 @@ function entries_of_result(result) {
     of_pixels && {
       id: "labels",
       title: "Label images",
-      about: "The class of each pixel for ImageJ, with a table of the values.",
+      about:
+        `The class of each pixel${has_objects ? " and the number of each object" : ""} ` +
+        "for ImageJ, with a table of the values.",
       ...maps("labels"),
     },
     !of_groups && {
@@ -99,7 +109,7 @@ function entries_of_result(result) {
       href: `${project.files}outlines.zip${query}`,
       name: `outlines-${number}.zip`,
     },
-    of_pixels && {
+    has_points && {
       id: "points",
       title: "The random points",
       about: "Their places, with the classes of those that were counted.",
@@ -133,6 +143,7 @@ function entries_of_labels() {
 // QuPath, Fiji and ilastik run only maps.
 function obstacle_to(form, { unit, views }) {
   if (form === "portable") return unit === "group" && "A model of patients is not one graph.";
+  if (form === "qupath" && unit === "object") return "Take the outlines of a result instead.";
   if (!views || views.of_tiles) return false;
   const shown = views.scales.findLast((scale) => scale.shown || !scale.network);
   return !shown.tile && "This program needs a map, but the model sees only whole images.";
@@ -141,7 +152,7 @@ function obstacle_to(form, { unit, views }) {
 function entries_of_model(model) {
   if (!model)
     return [{ id: "report", title: "Report and files", lacks: "Train or open a model first." }];
-  const { number, verdict, held_out, unit } = model;
+  const { number, verdict, held_out } = model;
   const stem = file_name(model.name || `model-${number}`);
   const for_host = (form, title, about) => ({
     id: form,
@@ -164,7 +175,7 @@ function entries_of_model(model) {
       id: "verdict",
       title: "Test results",
       about:
-        `${unit === "pixel" ? "The IoU" : "Sensitivity and specificity"} of each class, ` +
+        `${"mean_iou" in verdict ? "The IoU" : "Sensitivity and specificity"} of each class, ` +
         "with intervals if enough specimens were tested.",
       href: `${project.files}verdict.csv?model=${number}`,
       name: `${stem}-test.csv`,
@@ -201,7 +212,7 @@ function open_menu() {
       "div",
       {},
       ...section("Study", entries_of_study()),
-      ...section("Results", entries_of_result(shown_result())),
+      ...section("Results", entries_of_result(project.result)),
       ...section("Labels", entries_of_labels()),
     ),
     make(

@@ -2,11 +2,14 @@
 //
 // Leads through a task: its numbered steps, what each still lacks, and the main button.
 import { $, make } from "./asking.js";
-import { classify_all, shown_result } from "./classify_view.js";
+import { join_files, sees_all_dyes } from "./channel_choice.js";
+import { classify_all } from "./classify_view.js";
 import { counted_points } from "./counting.js";
+import { answers_for_task } from "./label_controls.js";
 import { train } from "./model_actions.js";
 import { staleness } from "./model_view.js";
-import { own } from "./own_labels.js";
+import { are_means, threshold_for } from "./object_columns.js";
+import { has_new_strokes, own } from "./own_labels.js";
 import {
   attempt,
   choose_model,
@@ -15,26 +18,33 @@ import {
   is_learned,
   on,
   project,
+  task_of_model,
 } from "./project.js";
 import { sample_state, show_sample } from "./sort_view.js";
 import { lack_of_study } from "./study_view.js";
 import { running } from "./task.js";
-import { TASKS, is_shown, place, show_view } from "./views.js";
+import { TASKS, is_shown, place, show_view, unit_of_task } from "./views.js";
 import { button, count_of, refill, some_of, sorted_into } from "./words.js";
 
 const LEAST_LABELS = 3, // of a class
   LEAST_PAINTED = 3;
 
 const press = (id) => () => $(id).click();
-const suits = ({ unit }) =>
-  place.task === "use" || (unit === "pixel") === (place.task === "measure");
+const suits = (model) => [task_of_model(model), "use"].includes(place.task);
 
 // Each of these returns nothing if its step is done. Otherwise it has the `text` that says what is
 // missing. With `is_advice`, the step may be skipped. `action` is the label and the work of a
 // button that helps.
 
 function lack_of_images() {
-  if (own.images?.length || project.listing.images.length) return undefined;
+  const { join, images } = project.listing;
+  if (join && !project.models.length)
+    return { text: "Are these files channels?", is_advice: true, action: ["Join", join_files] };
+  if (unit_of_task() && !project.settings.own && !has_marks() && answers_for_task().length)
+    return { text: "If you have masks or outlines, choose them below.", is_advice: true };
+  if (place.task === "count" && sees_all_dyes())
+    return { text: "Remove the tick of each channel that is only a marker.", is_advice: true };
+  if (own.images?.length || images.length) return undefined;
   if (project.shared)
     return { text: "Add your images first.", action: ["Add images", press("add-folder")] };
   return { text: "This folder has no images. Put some into it, and reload the page." };
@@ -61,8 +71,10 @@ function lack_of_strokes() {
   if (!project.settings.own && has_marks()) return undefined;
   const { classes = [], painted = [] } = own.paint ?? {};
   const open = () => $("paint-sheet").querySelector(".thumbnail")?.click();
+  const first =
+    place.task === "count" ? "a few objects and some background" : "strokes of two classes or more";
   if (classes.length < 2 || !painted.length)
-    return { text: "Paint strokes of two classes or more.", action: ["Open an image", open] };
+    return { text: `Paint ${first}.`, action: ["Open an image", open] };
   const left = Math.min(LEAST_PAINTED, own.images.length) - painted.length;
   if (left <= 0) return undefined;
   return { text: `For a better test, paint on ${count_of(left, "more image")}.`, is_advice: true };
@@ -89,19 +101,33 @@ function lack_of_model() {
   return { text: staleness(), is_advice: true, action: ["Train again", () => attempt(train)] };
 }
 
+function lack_of_objects({ columns, objects, least_area = 0 }) {
+  if (objects && least_area !== project.settings.least_area)
+    return { text: "The smallest object has changed.", action: ["Count again", press("again")] };
+  const seen = project.model.settings.recipe.channels;
+  const has_marker = seen && `${seen}`.split(",").length < columns.filter(are_means).length;
+  if (!has_marker || threshold_for(columns)) return undefined;
+  return {
+    text: "Check the outlines. Then say which objects are positive.",
+    is_advice: true,
+    action: ["Set the threshold", press("set-threshold")],
+  };
+}
+
 function lack_of_results() {
   if (running() === "classify") return { text: "Wait for the results." };
-  const result = shown_result();
+  const result = project.result;
   if (!result || result.model !== project.model?.number) {
     let action = ["Choose images", press("pick-files")];
-    if (place.task === "measure" && own.images?.length)
-      action = ["Measure all images", classify_all];
+    if (unit_of_task() && own.images?.length)
+      action = [place.task === "count" ? "Count in all images" : "Measure all images", classify_all];
     else if (own.images?.length > project.listing.images.filter(is_learned).length)
       action = ["Classify all images", classify_all];
     return { text: "This model has not been used yet.", action };
   }
-  if (project.model.unit !== "pixel" || counted_points()) return undefined;
-  if (project.studies.some(({ model }) => model === result.model)) return undefined;
+  if (result.columns) return lack_of_objects(result);
+  if (project.model.unit !== "pixel" || counted_points() || project.studies.length)
+    return undefined;
   return {
     text: "The area fractions have no intervals yet.",
     action: ["Count points", press("count")],
@@ -138,6 +164,8 @@ function way_onward(steps, lacks) {
     return { text: lacks[earlier].text, action: go(earlier, "Back to") };
   const lack = lacks[place.view];
   if (is_shown("classify") && blocks("model")) return lacks.model;
+  // What is counted for the old map would be lost.
+  if (here > views.indexOf("model") && lacks.model?.action && has_new_strokes()) return lacks.model;
   if (lack && (lack.action || !lack.is_advice)) return lack;
   const later = views.slice(here + 1),
     next = later.find((view) => lacks[view]) ?? later.at(-1);

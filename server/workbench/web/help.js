@@ -2,7 +2,7 @@
 //
 // What Help says about each view.
 import { $, make } from "./asking.js";
-import { project } from "./project.js";
+import { project, task_of_model } from "./project.js";
 import { place } from "./views.js";
 
 // A title, and paragraphs with an empty line between them.
@@ -30,6 +30,41 @@ const OF_PIXELS = {
     Repeat. Your points are kept.
 
     To measure only a part of an image, tick Let me draw regions first before you choose it.`,
+};
+
+const OF_OBJECTS = {
+  images: `Images
+
+    If each channel of a field has a file of its own, join them. Then leave a tick only on the
+    channel that shows every object, such as the nuclear stain. All channels are measured, but a
+    marker that the model sees could influence which objects it finds.
+
+    If you have masks in which each object has a number, or an outline for each object, choose them
+    here. A network then learns from them, and you need not paint.`,
+  paint: `Paint
+
+    Open an image, and draw a short stroke inside each of about five objects, also dim ones. Then
+    choose the class background, and draw between the objects, close to their edges. The outlines
+    appear at once.
+
+    Add strokes where they are wrong, on three images or more. Space hides the outlines, and the
+    number keys choose the class. Objects that touch are split where they are narrow, which suits
+    round ones. For rods or packed cells, draw annotations in QuPath, and choose them under Images.`,
+  model: `Model
+
+    With masks or outlines, the training compares the objects in held-out images with your labels.
+    The average precision (AP) is 1 if all match, and each missed or invented object lowers it.
+
+    Strokes can only test whether the painted pixels get their class. So look at the outlines in the
+    next step, and paint on their mistakes.`,
+  classify: `Objects
+
+    The table has the count of each image, with the most doubtful images first. A thumbnail opens
+    its outlines. If they are wrong, press Paint on this image there, and train again.
+
+    Set the threshold to tell positive from negative objects. For a protein that moves into the
+    nucleus, choose the object divided by the ring around it. One threshold holds for all images,
+    and the Methods of the study state it. Export saves a table with a row for each object.`,
 };
 
 const TEXTS = {
@@ -96,6 +131,8 @@ const TEXTS = {
     conditions are named, check their list, and press Evaluate. To leave an image out, open its row
     and remove its tick.
 
+    If the names have wells, fill in the plate map instead; each well is then a specimen.
+
     Each specimen counts once, and an interval needs three specimens. If the interval of a
     difference includes 0, the study has not shown a difference.
 
@@ -113,12 +150,9 @@ const TEXTS = {
 
 export function start_help() {
   $("help").onclick = () => {
-    const of_pixels =
-      place.task === "measure" || (place.task === "use" && project.model?.unit === "pixel");
-    const [title, ...texts] = (
-      (of_pixels && OF_PIXELS[place.view]) ||
-      TEXTS[place.view ?? "start"]
-    ).split("\n\n");
+    const task = place.task === "use" && project.model ? task_of_model(project.model) : place.task;
+    const own = { measure: OF_PIXELS, count: OF_OBJECTS }[task]?.[place.view];
+    const [title, ...texts] = (own ?? TEXTS[place.view ?? "start"]).split("\n\n");
     $("help-title").textContent = `Help: ${title}`;
     $("help-text").replaceChildren(...texts.map((text) => make("p", {}, text)));
     $("helping").showModal();

@@ -3,7 +3,7 @@
 // The view Images: classes with their thumbnails, corrections, copies, and files that are left out.
 import { $, get_json, make, number } from "./asking.js";
 import { card, show_growing } from "./cards.js";
-import { note_items, with_notices } from "./notices.js";
+import { note_items } from "./notices.js";
 import { own, own_item } from "./own_labels.js";
 import {
   change_settings,
@@ -16,8 +16,9 @@ import {
   on,
   project,
 } from "./project.js";
+import { with_notices } from "./records.js";
 import { view_items } from "./viewer.js";
-import { is_shown, place, show_view } from "./views.js";
+import { is_shown, place, show_view, unit_of_task } from "./views.js";
 import { count_of, list_button, refill, some_of, sorted_into, swatch } from "./words.js";
 
 const FEW = 10; // images of a class
@@ -40,7 +41,7 @@ const is_left_out = (row) => !class_of(row) && Object.hasOwn(project.corrections
 const has_regions = () => has_marks() || project.settings.own === "pixels";
 
 // Then the view lists all images equally, and none is left out for lack of a class.
-const ignores_classes = () => !has_marks() && (place.task === "measure" || classes.size < 2);
+const ignores_classes = () => !has_marks() && Boolean(unit_of_task() || classes.size < 2);
 const all_items = () =>
   ignores_classes()
     ? (own.images ?? []).map((name) => project.by_name.get(name) ?? own_item(name))
@@ -142,7 +143,7 @@ function warnings() {
     corrections,
     settings: { folder },
   } = project;
-  if (listing.problem || place.task === "measure") return [];
+  if (listing.problem || unit_of_task()) return [];
   const keys = new Set(listing.images.map(key_of));
   const unused = Object.keys(corrections).filter(
     (key) => !keys.has(key) && (folder === "." || key.startsWith(`${folder}/`)),
@@ -191,7 +192,7 @@ function show_notes() {
 
 function image_card(items, index) {
   const item = items[index];
-  const name = item.entry && place.task !== "measure" && class_of(item.entry);
+  const name = item.entry && !unit_of_task() && class_of(item.entry);
   const author = name && project.listing.authors[key_of(item)];
   const was = item.entry?.class && name !== item.entry.class ? ` (was ${item.entry.class})` : "";
   return card(

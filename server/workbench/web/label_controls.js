@@ -4,8 +4,10 @@
 import { $, make } from "./asking.js";
 import { class_choices, group_choices } from "./label_choices.js";
 import { read_masks, show_mask_names } from "./mask_names.js";
-import { capitalised, change_settings, learn_from_all, on, project } from "./project.js";
-import { place } from "./views.js";
+import { capitalised } from "./notices.js";
+import { load_own } from "./own_labels.js";
+import { change_settings, learn_from_all, on, project } from "./project.js";
+import { unit_of_task } from "./views.js";
 import { button, count_of, option, some_of } from "./words.js";
 
 const OWN_CHOICES = [
@@ -46,11 +48,18 @@ async function take_answer(settings, recipe) {
   Object.assign(settings.recipe, recipe, { labels: { ...recipe.labels, ...read } });
   Object.assign(settings, { ignored: [], own: "" });
   if (recipe.group) settings.knows_specimens = true;
-  if (place.task === "measure") settings.per = "pixel";
+  settings.per = unit_of_task() ?? settings.per;
 }
 
+// The classes of whole images are of no use for a map.
+export const answers_for_task = () =>
+  project.listing.question.answers.filter(
+    ({ recipe }) => !unit_of_task() || ["mask", "geojson"].includes(recipe.labels.from),
+  );
+
 function show_question() {
-  const { text, answers } = project.listing.question;
+  const { text } = project.listing.question;
+  const answers = answers_for_task();
   const answer = ({ text: meaning, recipe }) =>
     make(
       "li",
@@ -87,7 +96,7 @@ function offer_classes(names, labels) {
       const is_unread = chosen.mask && !chosen.values;
       const value = is_unread ? (await read_masks(chosen.mask, true)).labels : chosen;
       settings.ignored = [];
-      if (place.task === "measure") settings.per = "pixel";
+      settings.per = unit_of_task() ?? settings.per;
       settings.own = value.own ?? "";
       if (value.own) {
         settings.replaced = settings.recipe.labels ?? replaced;
@@ -177,7 +186,7 @@ export function start_label_controls() {
   const when_changed = (field, change) => {
     field.onchange = () => {
       const { value } = field;
-      change_settings((settings) => change(settings, value));
+      change_settings((settings) => change(settings, value)).then(load_own);
     };
   };
   when_changed($("folder"), (settings, folder) => Object.assign(settings, { folder }));
@@ -193,9 +202,11 @@ export function start_label_controls() {
   });
   for (const field of document.querySelectorAll("[data-key]")) {
     when_changed(field, ({ recipe }, text) => {
-      recipe[field.dataset.key] = text === "" ? undefined : typed(text);
+      const is_usual = ["", field.placeholder].includes(text.trim());
+      recipe[field.dataset.key] = is_usual ? undefined : typed(text);
     });
   }
+  on("view", () => project.listing && show_question());
   // After the thumbnails, because the choices look at every name.
   on("images", () => setTimeout(show_controls));
 }

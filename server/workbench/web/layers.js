@@ -3,6 +3,7 @@
 // What the viewer draws over an image: fragments, masks, outlines, and the classes that a model has
 // found. `shown` is as in viewer.js.
 import { $, get_json, make, number } from "./asking.js";
+import { object_layer, word_of } from "./object_layer.js";
 import { address, has_marks, project } from "./project.js";
 import { colour_at, count_of, swatch } from "./words.js";
 
@@ -109,29 +110,27 @@ export function start_fragments(map, shown, say_error) {
 
 // --- Classes -------------------------------------------------------------------------------------
 
-function add_regions(layers, regions, colour_of) {
-  for (const region of regions) {
-    const style = {
+function regions_layer(regions, colour_of) {
+  const polygon_of = (region) =>
+    L.polygon(region.rings.map(turned), {
       ...QUIET,
       color: colour_at(colour_of(region.class)),
       weight: 2,
       fillOpacity: OPACITY,
-    };
-    layers.addLayer(L.polygon(region.rings.map(turned), style));
-  }
+    });
+  const layer = L.featureGroup(regions.map(polygon_of));
+  layer.setOpacity = (opacity) =>
+    layer.setStyle({ fillOpacity: opacity, opacity: Math.sign(opacity) });
+  return layer;
 }
 
 // A layer for the box [x, y, width, height] of the page. `cell_at` gives the number in each of its
 // cells, and `colours` the number of each one's colour; a cell without one stays clear.
 export function cell_layer({ columns, rows, cell_at, colours, box }, options) {
   const canvas = make("canvas", { width: columns, height: rows, class: "cells" });
-  const context = canvas.getContext("2d", { willReadFrequently: true });
+  const context = canvas.getContext("2d");
   const words = new Uint32Array(256);
-  colours.forEach((number, cell) => {
-    context.fillStyle = colour_at(number);
-    context.fillRect(0, 0, 1, 1);
-    [words[cell]] = new Uint32Array(context.getImageData(0, 0, 1, 1).data.buffer);
-  });
+  colours.forEach((number, cell) => (words[cell] = word_of(colour_at(number))));
   const pixels = context.createImageData(columns, rows),
     all = new Uint32Array(pixels.data.buffer);
   for (let i = 0; i < all.length; ++i) all[i] = words[cell_at(i)];
@@ -147,13 +146,23 @@ function add_mask(layers, { classes, columns, rows, width, height, cells }) {
   layers.addLayer(cell_layer({ columns, rows, cell_at, colours, box }, { opacity: OPACITY }));
 }
 
-// QuPath's points count from the scanned area of a slide.
-async function found_regions({ item, info: { origin }, signal }) {
-  const { features } = await get_json(item.outlines, signal);
-  return features.map(({ geometry, properties }) => ({
+// Those of a prediction's GeoJSON, whose points count from the scanned area of a slide, as QuPath's
+// do. Only an object has a `number`.
+export function regions_in({ features }, { origin: [left, top] }) {
+  const moved = (ring) => (left || top ? ring.map(([x, y]) => [x + left, y + top]) : ring);
+  return features.map(({ geometry: { type, coordinates }, properties }) => ({
     class: properties.classification.name,
-    rings: geometry.coordinates.map((ring) => ring.map(([x, y]) => [x + origin[0], y + origin[1]])),
+    number: properties.objectType === "detection" ? Number(properties.name) : 0,
+    rings: (type === "Polygon" ? coordinates : coordinates.flat()).map(moved),
   }));
+}
+
+// Objects get outlines, and other regions a tint.
+export function found_layer(regions, colour_of) {
+  if (!regions[0]?.number) return regions_layer(regions, colour_of);
+  const names = [...new Set(regions.map((one) => one.class))];
+  const words = new Map(names.map((name) => [name, word_of(colour_at(colour_of(name)))]));
+  return object_layer(regions, (one) => words.get(one.class));
 }
 
 // The outlines of what is measured, whose points count as QuPath's do.
@@ -166,7 +175,10 @@ export function region_layer(rings, { origin }) {
 export async function add_marks(layers, shown) {
   const { item, signal } = shown;
   if (item.outlines) {
-    add_regions(layers, await found_regions(shown), item.colour_of);
+    const regions = regions_in(await get_json(item.outlines, signal), shown.info);
+    const layer = (await item.by_threshold?.(regions)) ?? found_layer(regions, item.colour_of);
+    signal.throwIfAborted();
+    layers.addLayer(layer);
     return layers.addLayer(region_layer(item.result?.regions?.[item.file] ?? [], shown.info));
   }
   if (item.box)
@@ -178,7 +190,7 @@ export async function add_marks(layers, shown) {
   const classes =
     marks.classes ??
     [...new Set(marks.regions.map((one) => one.class))].filter((one) => one).sort();
-  if (marks.regions) add_regions(layers, marks.regions, (name) => classes.indexOf(name));
+  if (marks.regions) layers.addLayer(regions_layer(marks.regions, (name) => classes.indexOf(name)));
   else add_mask(layers, marks);
   $("marks-legend").replaceChildren(
     ...classes.map((name, i) => make("span", {}, swatch(i), name)),

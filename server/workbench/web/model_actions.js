@@ -18,10 +18,12 @@ import {
 } from "./project.js";
 import { suit_settings } from "./start_view.js";
 import { start_task } from "./task.js";
-import { is_shown, place, show_view } from "./views.js";
+import { is_shown, place, show_view, unit_of_task } from "./views.js";
 import { is_confirmed, option, scale_text } from "./words.js";
 
-const trains_network = () => learns_pixels() && project.settings.network;
+const paints_objects = ({ own, per } = project.settings) => per === "object" && own === "pixels";
+const trains_network = ({ per, network } = project.settings) =>
+  learns_pixels() && !paints_objects() && (network || per === "object");
 const can_use_grid = () =>
   Boolean(project.grid) && (learns_pixels() ? trains_network() : !project.settings.from_scratch);
 
@@ -82,7 +84,13 @@ function show_settings() {
   const { from_scratch, minutes, encoder, per, own, network } = project.settings;
   $("begin").value = from_scratch ? "scratch" : "encoder";
   $("minutes").value = minutes;
-  $("network-choice").hidden = !learns_pixels() && place.task !== "measure";
+  $("network-choice").hidden = per === "object" || (!learns_pixels() && !unit_of_task());
+  $("objects-note").hidden = per !== "object";
+  $("objects-note").textContent = trains_network()
+    ? "A network learns the objects from your masks or outlines. That takes up to about ten " +
+      "minutes, and the first time it downloads ResNet-18 (45 MiB)."
+    : "A quick classifier learns from your strokes, and objects that touch are split by shape.";
+  $("begin").parentElement.hidden = paints_objects();
   $("network").value = network ? "network" : "";
   $("network-note").hidden = $("network-download").hidden = $("network-choice").hidden || !network;
   const { pixel_size } = project.settings.recipe;
@@ -90,8 +98,8 @@ function show_settings() {
     ? `If these files state no pixel size, type it. The project has ${scale_text(pixel_size)}.`
     : "";
   $("encoder").value = encoder;
-  $("encoder-choice").hidden = from_scratch || project.shared;
-  $("download-note").hidden = from_scratch || Boolean(encoder) || project.shared;
+  $("encoder-choice").hidden = from_scratch || project.shared || per === "object";
+  $("download-note").hidden = $("encoder-choice").hidden || Boolean(encoder);
   let units = [option("", "image"), option("group", "patient or specimen")];
   if (has_marks()) units = [option("", "fragment"), option("pixel")];
   $("per").replaceChildren(...(own === "pixels" ? [option("", "pixel")] : units));
@@ -104,8 +112,8 @@ function save_settings() {
     from_scratch: $("begin").value === "scratch",
     minutes: Number($("minutes").value),
     network: $("network").value === "network",
-    encoder: $("encoder").value.trim(),
-    per: place.task === "measure" ? project.settings.per : $("per").value,
+    encoder: $("encoder").value.trim().replace(/^DINOv2-S$/i, ""),
+    per: unit_of_task() ? project.settings.per : $("per").value,
   };
   change_settings((settings) => Object.assign(settings, values));
 }

@@ -7,7 +7,8 @@ import { show_confusion } from "./confusion.js";
 import { curves_of } from "./curves.js";
 import { feature_map } from "./feature_map.js";
 import { show_copies } from "./images_view.js";
-import { own } from "./own_labels.js";
+import { sentence } from "./notices.js";
+import { has_new_strokes } from "./own_labels.js";
 import {
   attempt,
   choose_model,
@@ -17,7 +18,6 @@ import {
   name_of_model,
   on,
   project,
-  without_paths,
   work_file,
 } from "./project.js";
 import { show_sample } from "./sort_view.js";
@@ -88,11 +88,11 @@ function changed_images({ items: all, skipped, unit }) {
 export function staleness() {
   const { model, settings } = project;
   if (!model || model.file || !project.listing) return "";
-  const key_of = (one) => JSON.stringify({ ...one, knows_specimens: undefined });
+  const key_of = (one) =>
+    JSON.stringify({ ...one, knows_specimens: null, least_area: null, positive: null });
   const since = " since this model was made.";
+  if (has_new_strokes()) return `The strokes have changed${since}`;
   if (key_of(settings) !== key_of(model.settings)) return `The settings have changed${since}`;
-  if (model.unit === "pixel" && model.strokes && model.strokes !== own.paint?.stamp)
-    return `The strokes have changed${since}`;
   if (model.unit === "image" && (model.reviews ?? "") !== project.reviews)
     return `Predictions were reviewed${since}`;
   const changed = changed_images(model);
@@ -148,7 +148,7 @@ function choose(title, items) {
 function show_more(model) {
   const { number, choices, command } = model;
   const lines = choices.map(({ topic, chosen, reason }) =>
-    make("li", {}, without_paths(`${topic}: ${chosen}; ${reason}`)),
+    make("li", {}, sentence(`${topic}: ${chosen}; ${reason}`)),
   );
   $("model-name").value = model.name ?? "";
   $("model-name").placeholder = name_of_model({ number });
@@ -226,7 +226,8 @@ function show_model() {
   $("model-curves").replaceChildren(...curves_of(model.curves));
   $("map-caution").hidden = !model.curves;
   $("confusion-title").textContent =
-    model.unit === "pixel" ? "Overlap of each class" : "Confusion matrix";
+    { pixel: "Overlap of each class", object: "What became of the labelled objects" }[model.unit] ??
+    "Confusion matrix";
   show_confusion($("confusion"), verdict, model.colour_of, items.length ? choose_cell : null);
   $("model-map").hidden = $("model-images").hidden = !items.length;
   if (items.length) show_map(model);

@@ -46,6 +46,12 @@ export const SMALL_SAMPLE =
   "A fair test needs a random sample of 20 images, which takes 80 images in all. Add " +
   "images, or test the model on other labelled ones.";
 
+// Whether the chosen model was made before the last stroke.
+export const has_new_strokes = ({ model } = project) =>
+  model?.unit === "pixel" && Boolean(model.strokes) && model.strokes !== own.paint?.stamp;
+
+export const is_background = (name) => name.toLowerCase() === "background";
+
 export const own_item = (name) => ({ name, file: name, folder: project.settings.folder });
 
 // Empty unless labels of that kind would replace the classes that are used now.

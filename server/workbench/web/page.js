@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The page of the workbench: three tasks, whose steps are views of one project.
+// The page of the workbench: four tasks, whose steps are views of one project.
 import { change_session, is_in_laboratory } from "./access.js";
 import { start_adding } from "./adding.js";
 import { $ } from "./asking.js";
+import { start_channel_choice } from "./channel_choice.js";
 import { choose_result, start_classify_view } from "./classify_view.js";
 import { start_export_menu, take_export } from "./export_menu.js";
 import { first_open_view, start_guide } from "./guide.js";
@@ -15,7 +16,16 @@ import { show_tests, start_model_view } from "./model_view.js";
 import { start_other_projects } from "./other_projects.js";
 import { load_own } from "./own_labels.js";
 import { start_paint_view } from "./paint_view.js";
-import { attempt, choose_model, load_images, load_project, on, project, tell } from "./project.js";
+import {
+  attempt,
+  choose_model,
+  load_images,
+  load_project,
+  on,
+  project,
+  task_of_model,
+  tell,
+} from "./project.js";
 import { start_project_view } from "./project_view.js";
 import { start_scaling } from "./scaling.js";
 import { start_sort_view } from "./sort_view.js";
@@ -23,6 +33,7 @@ import { start_specimens_view } from "./specimens_view.js";
 import { start_start_view } from "./start_view.js";
 import { start_study_view, update_study } from "./study_view.js";
 import { running, start_watching } from "./task.js";
+import { start_threshold } from "./threshold.js";
 import { start_viewer } from "./viewer.js";
 import { follow_address, show_view } from "./views.js";
 
@@ -56,7 +67,8 @@ function show_first_view() {
   const { settings, models } = project;
   const newest = models.at(-1);
   let task = { images: "classify", pixels: "measure" }[settings.own];
-  if (newest) task = newest.file ? "use" : newest.unit === "pixel" ? "measure" : "classify";
+  if (settings.per === "object") task = "count";
+  if (newest) task = newest.file ? "use" : task_of_model(newest);
   show_view("start"); // so that Back stays in the project
   if (running() === "train") show_view("model", task ?? "classify");
   else if (task) show_view(first_open_view(task), task);
@@ -74,6 +86,7 @@ async function start() {
     start_label_controls,
     start_start_view,
     start_images_view,
+    start_channel_choice,
     start_scaling,
     start_sort_view,
     start_paint_view,
@@ -81,6 +94,7 @@ async function start() {
     start_model_view,
     start_model_actions,
     start_classify_view,
+    start_threshold,
     start_study_view,
     start_export_menu,
     start_help,

@@ -4,10 +4,12 @@
 import { $, get_json, make } from "./asking.js";
 import { card, show_growing } from "./cards.js";
 import { note_items } from "./notices.js";
-import { change_own, note_on_replacing, own, own_item } from "./own_labels.js";
+import { change_own, is_background, note_on_replacing, own, own_item } from "./own_labels.js";
 import { start_painting } from "./painting.js";
 import { address, has_marks, key_of, on, project } from "./project.js";
+import { suit_settings } from "./start_view.js";
 import { view_items } from "./viewer.js";
+import { is_shown, place } from "./views.js";
 import { count_of, is_confirmed, scale_text } from "./words.js";
 
 let painting,
@@ -81,6 +83,7 @@ function show() {
   );
   const key = JSON.stringify([
     project.settings.folder,
+    project.settings.recipe.channels,
     own.images,
     own.paint.painted,
     own.paint.measured,
@@ -91,7 +94,17 @@ function show() {
   show_growing($("paint-sheet"), items, card_of, $("paint-sheet").childElementCount);
 }
 
+// Counting needs no names, so its two classes are there at once.
+function add_usual_classes() {
+  if (place.task !== "count" || !is_shown("paint") || !own.paint) return;
+  suit_settings(place.task);
+  const { classes } = own.paint;
+  const names = [classes.length ? "" : "object", classes.some(is_background) ? "" : "background"];
+  for (const to of names.filter((name) => name)) change_own("v1/classes", { of: "pixels", to });
+}
+
 export function start_paint_view() {
+  on("view", add_usual_classes);
   painting = { ...start_painting(), close: show };
   on("own", show);
 }

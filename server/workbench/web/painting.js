@@ -1,15 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The viewer's brush. Each stroke is stored at once, and `fragtrain paint` then shows which classes
-// all strokes would give to the image.
-import { $ } from "./asking.js";
+// all strokes would give to the image. Once there is a model, the overlay is that model's own map.
+import { $, number } from "./asking.js";
 import { assistant } from "./assistant.js";
 import { class_list, class_of_key } from "./class_list.js";
 import { cell_layer, corners_of, outside_of } from "./layers.js";
-import { change_own, own } from "./own_labels.js";
+import { model_overlay } from "./model_overlay.js";
+import { change_own, is_background, own } from "./own_labels.js";
 import { change_settings, colour_of, key_of, on, project, saved } from "./project.js";
+import { set_least_area } from "./result_options.js";
 import { say_in_viewer } from "./viewer.js";
-import { colour_at, is_letter, option, presses_button, scale_text } from "./words.js";
+import {
+  button,
+  colour_at,
+  count_of,
+  is_letter,
+  option,
+  presses_button,
+  scale_text,
+} from "./words.js";
 
 const ERASER = "",
   MOVER = null;
@@ -22,12 +32,14 @@ let brush; // a class, ERASER or MOVER; undefined until there is a class
 let drawn = null; // the line under the pointer, and its `points`
 let moved_from = null;
 let focus = null; // on a slide, the overlay lies around this [x, y]
-let show_classes, ask, outline;
+let show_classes, ask_preview, of_model, outline;
 const layers = {}, // "strokes", "preview", "frame" and "box"
   newest = {}, // the number of each one's last request
   strokes = []; // the `number` and `image` of those that this tab can undo
 
 const is_slide = () => shown.info.width * shown.info.height > MOST_PIXELS;
+const is_counting = () => project.settings.per === "object";
+const opacity = () => (is_counting() ? Math.sign : Number)(Number($("opacity").value));
 const radius = () => Number($("brush-size").value) / 2;
 const own_strokes = () => strokes.filter(({ image }) => shown && image === key_of(shown.item));
 
@@ -104,38 +116,67 @@ async function set_magnification() {
   ask();
 }
 
+function ask() {
+  const shows_model = of_model.update(shown && { ...shown, focus, is_slide: is_slide() });
+  if (!shows_model) ask_preview();
+}
+
+function show_box(box) {
+  const style = { interactive: false, color: "#ffd23f", dashArray: "6 4", fill: false };
+  layers.box?.remove();
+  layers.box = box && L.polygon(corners_of(box), style).addTo(map);
+}
+
+function show_map_of_model(layer, box) {
+  newest.preview = (newest.preview ?? 0) + 1;
+  layers.preview?.remove();
+  layers.preview = layer?.addTo(map);
+  layer?.setOpacity(opacity());
+  show_box(box);
+  $("paint-objects").replaceChildren();
+  $("paint-hint").textContent = layer ? "" : "The model maps this image …";
+  $("painting").dataset.overlay = layer ? newest.preview : "";
+}
+
+function show_objects(objects) {
+  if (!objects) return $("paint-objects").replaceChildren();
+  const { count, specks, speck_area: area } = objects;
+  const doubts = specks > 0 && !project.settings.least_area;
+  const drop = button({ id: "drop-specks" }, () => set_least_area(area), "Drop the specks");
+  $("paint-objects").replaceChildren(
+    `${count_of(count, "object is", "objects are")} outlined. `,
+    ...(doubts ? [`With under ${number(area)} pixels, ${specks} may be specks. `, drop] : []),
+  );
+}
+
 function follow_view() {
   const { lat, lng } = map.getCenter();
   focus = [lng, lat];
-  if (is_slide()) ask();
+  if (is_slide() || layers.box) ask();
 }
 
-async function show_preview({ preview, box, used }, { image }) {
-  if (image !== shown?.item.name) return;
-  const options = { opacity: Number($("opacity").value), zIndex: 1 };
+async function show_preview({ preview, box, used, objects }, { image }) {
+  if (image !== shown?.item.name || of_model.is_chosen()) return;
   const is_part = box[2] * box[3] < used[2] * used[3];
   show_frame(used);
-  layers.box?.remove();
-  layers.box = is_part
-    ? L.polygon(corners_of(box), {
-        interactive: false,
-        color: "#ffd23f",
-        dashArray: "6 4",
-        fill: false,
-      }).addTo(map)
-    : null;
-  await show_layer("preview", preview, box, options);
+  show_box(is_part ? box : null);
+  show_objects(objects);
+  const look = objects ? { className: "smooth" } : {};
+  await show_layer("preview", preview, box, { opacity: opacity(), zIndex: 1, ...look });
+  const first_strokes = is_counting() ? "an object and of background" : "two classes";
   $("paint-hint").textContent = [
-    preview ? "" : "The overlay begins with strokes of two classes.",
+    preview ? "" : `The overlay begins with strokes of ${first_strokes}.`,
+    objects ? "Where outlines are too wide or join objects, paint background there." : "",
     is_part ? "It covers the dashed box, which follows your view and your strokes." : "",
-    is_part ? "A lower magnification makes the box larger." : "",
+    is_part && is_slide() ? "A lower magnification makes the box larger." : "",
   ].join(" ");
   $("painting").dataset.overlay = preview ? newest.preview : "";
 }
 
 function show_tools() {
   const { classes } = own.paint;
-  if (brush === undefined || (brush && !classes.includes(brush))) [brush] = classes;
+  if (brush === undefined || (brush && !classes.includes(brush)))
+    brush = classes.find((name) => !is_counting() || !is_background(name));
   show_classes(
     classes.map((name) => [name, ""]),
     brush,
@@ -146,7 +187,8 @@ function show_tools() {
   $("brush-pixels").textContent = $("brush-size").value;
   $("slide").classList.toggle("painting", Boolean(shown) && typeof brush === "string");
   outline?.setRadius(radius());
-  layers.preview?.setOpacity(Number($("opacity").value));
+  layers.preview?.setOpacity(opacity());
+  $("paint-least-area").hidden = !is_counting();
 }
 
 function take_brush(name) {
@@ -193,9 +235,9 @@ async function end() {
   focus = stroke.points[stroke.points.length >> 1];
   const json = { ...stroke, image: key_of(item), radius: radius() };
   let is_stored = false;
-  await change_own("v1/strokes", json, ({ stroke: number }) => {
+  await change_own("v1/strokes", json, ({ stroke: stored }) => {
     is_stored = true;
-    strokes.push({ number, image: json.image });
+    strokes.push({ number: stored, image: json.image });
     show_tools();
   });
   if (is_stored && shown?.item === item && is_slide() && stroke.class !== ERASER)
@@ -270,23 +312,28 @@ function leave() {
     layer?.remove();
   for (const handler of [map.dragging, map.doubleClickZoom]) handler.enable();
   map.off({ moveend: follow_view, zoomend: fit_lines });
-  shown = drawn = moved_from = null;
+  shown = drawn = moved_from = layers.box = null;
+  of_model.update(null);
+  $("paint-objects").replaceChildren();
   show_tools();
 }
 
 // Returns the tool for view_items().
 export function start_painting() {
   show_classes = class_list("paint", "pixels", take_brush);
-  ask = assistant({
+  of_model = model_overlay(show_map_of_model, ask);
+  ask_preview = assistant({
     path: "v1/preview",
     status: $("paint-status"),
-    question: () => shown && { image: shown.item.name, at: focus?.map(Math.round) },
+    question: () =>
+      shown && !of_model.is_chosen() && { image: shown.item.name, at: focus?.map(Math.round) },
     take: show_preview,
   });
   on("own", () => {
     show_tools();
     ask();
   });
+  on("images", () => shown && ask());
   const handlers = { pointerdown: begin, pointermove: move, pointerup: end, pointercancel: end };
   for (const [kind, handler] of Object.entries(handlers))
     $("slide").addEventListener(kind, handler);
@@ -301,5 +348,5 @@ export function start_painting() {
     $("slide").focus();
   };
   $("brush-size").oninput = $("opacity").oninput = show_tools;
-  return { id: "painting", enter, leave, press };
+  return { id: "painting", sees_as_model: true, enter, leave, press };
 }

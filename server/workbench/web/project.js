@@ -3,10 +3,12 @@
 // What the server knows of the project. Views change it here, and listen for changes.
 import { is_in_laboratory } from "./access.js";
 import { get_json, say_problem, token } from "./asking.js";
-import { with_notices } from "./notices.js";
+import { know_folders, sentence } from "./notices.js";
+import { with_notices } from "./records.js";
 
-// As GET /v1/project answers; also `listing`, its images `by_name`, and the chosen `model`.
-export const project = { listing: null, by_name: new Map(), model: null };
+// As GET /v1/project answers; also `listing`, its images `by_name`, and the chosen `model` and
+// `result`.
+export const project = { listing: null, by_name: new Map(), model: null, result: null };
 
 // "images", "corrections", "own", "renamed", "models", "model", "results", "view", "name", "task",
 // "queue", or "progress" for any other change of what a step lacks.
@@ -40,25 +42,9 @@ const NO_ANSWER = is_in_laboratory
   : "The workbench does not answer. If it has ended, start it again and open " +
     "its new address; nothing is lost.";
 
-// Commands name files by their paths on the server, which mean nothing to a person.
-export function without_paths(text) {
-  const { root, work } = project;
-  if (!root) return text;
-  const folders = [`${work}/joined`, work, root];
-  const named = folders.reduce((rest, folder) => rest.replaceAll(`${folder}/`, ""), text);
-  return folders
-    .reduce((rest, folder) => rest.replaceAll(folder, "the project"), named)
-    .replaceAll(/(\.\.\/)+\S*?(?=strokes\/|labels\.csv)|\buploads\/\d+\//g, "");
-}
-
-// The name of a file at the start keeps its letters.
-export const capitalised = (text) =>
-  (/^[a-z]+[ ,]/.test(text) ? text[0].toUpperCase() : text.charAt(0)) + text.slice(1);
-
 // What to tell a person about an error of a request.
 export function text_of_error(error) {
-  const is_silent = error instanceof TypeError || /: status 50[234]$/.test(error.message);
-  return is_silent ? NO_ANSWER : capitalised(without_paths(error.message));
+  return error instanceof TypeError || error.is_unanswered ? NO_ANSWER : sentence(error.message);
 }
 
 // Runs what the user has asked for; its error replaces that of the one before.
@@ -75,6 +61,7 @@ export async function attempt(work) {
 
 export async function load_project() {
   Object.assign(project, await get_json("v1/project"));
+  know_folders(project);
   say_problem("away", project.away.map((note) => `Note: ${note}.`).join(" "));
   tell("models");
   tell("results");
@@ -129,6 +116,7 @@ export function address(kind, { file, folder, upload, page, box, result }, more 
     box,
     read_channels: result?.reading?.channels,
     channels: project.settings.recipe.channels,
+    joined: project.settings.recipe.channel_files,
   };
   const given = Object.entries({ ...values, ...more }).filter(([, value]) => value !== undefined);
   return `${project.files}${kind}?${new URLSearchParams(given)}`;
@@ -162,7 +150,13 @@ export const learn_from_all = () =>
 
 export const has_marks = () => ["mask", "geojson"].includes(project.settings.recipe.labels?.from);
 export const learns_pixels = ({ own, per } = project.settings) =>
-  own === "pixels" || (has_marks() && per === "pixel");
+  own === "pixels" || (has_marks() && ["pixel", "object"].includes(per));
+
+// The task for which a model was made.
+export function task_of_model({ unit, settings }) {
+  if (unit === "object" || (unit === "pixel" && settings.per === "object")) return "count";
+  return unit === "pixel" ? "measure" : "classify";
+}
 
 // --- Corrections ---------------------------------------------------------------------------------
 

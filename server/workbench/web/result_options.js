@@ -3,16 +3,20 @@
 // The scale and the other options with which a model is applied, on the left of the last view.
 import { $, make } from "./asking.js";
 import { for_page } from "./notices.js";
-import { name_of_model, project } from "./project.js";
+import { is_background } from "./own_labels.js";
+import { change_settings, name_of_model, on, project, task_of_model } from "./project.js";
 import { ask_for_scale } from "./scaling.js";
-import { show_control } from "./views.js";
+import { place, show_control } from "./views.js";
 import { button, scale_text, swatch } from "./words.js";
 
 let result = null; // that is shown
 let origin = ""; // what the fields were filled from
+let counted_for = 0; // the model for which the tick of objects was set
 let is_typed = false; // the person has changed the scale since
 
 const takes_tile = () => project.model?.unit === "image";
+
+const typed_in = (field) => field && field.value.trim().replace(field.placeholder, "");
 
 // What is not given is undefined, and the keys have the order of their fields.
 function reading_of(text_of) {
@@ -24,7 +28,7 @@ function fill_advanced({ reading, tile, compute_all = false }) {
   const field = ({ key, help }) => {
     const value = reading?.[key] ?? "";
     const input = make("input", { id: `new-${key}`, value, placeholder: "as in training" });
-    const hint = make("small", {}, help.replace(/ \(default.*/, ""));
+    const hint = make("small", {}, help);
     return make("label", {}, key[0].toUpperCase() + key.slice(1), input, hint);
   };
   $("new-reading").replaceChildren(...project.reading.map(field));
@@ -52,14 +56,28 @@ export function with_remedy(message) {
   return [text, " ", button({}, lead, label)];
 }
 
+export const options_to_count = () => ({
+  objects: true,
+  least_area: project.settings.least_area || undefined,
+});
+
+export const set_least_area = (pixels) =>
+  change_settings((settings) => void (settings.least_area = pixels));
+
+// Whether a classifier of pixels is to separate its objects.
+const splits_objects = () =>
+  project.model?.unit === "pixel" &&
+  (place.task === "count" || (!$("new-objects").parentElement.hidden && $("new-objects").checked));
+
 export function chosen_options() {
   const unticked = $("counted-classes").querySelectorAll("input:not(:checked)");
   return {
     pixel_size: Number($("new-pixel-size").value) || 0,
-    leave_out: [...unticked].map(({ value }) => value),
-    reading: reading_of((key) => $(`new-${key}`)?.value.trim()),
+    leave_out: splits_objects() ? [] : [...unticked].map(({ value }) => value),
+    reading: reading_of((key) => typed_in($(`new-${key}`))),
     tile: takes_tile() && $("new-tile").value ? Math.round($("new-tile").value) : undefined,
     compute_all: $("new-compute-all").checked,
+    ...(splits_objects() && options_to_count()),
   };
 }
 
@@ -86,10 +104,14 @@ export function has_old_scale(made) {
 
 function show_again() {
   const { model } = project;
-  if (!result) return;
+  $("counted-classes").hidden = model?.unit !== "pixel" || splits_objects();
+  $("new-least-area").hidden = !splits_objects();
+  if (!result || !model) return;
+  const { objects, least_area } = result;
   const { pixel_size = 0, default_pixel_size, leave_out = [], tile, compute_all = false } = result;
   const reading = reading_of((key) => result.reading?.[key]);
-  const before = { pixel_size, leave_out, reading, tile, compute_all, default_pixel_size };
+  const before = { pixel_size, leave_out, reading, tile, compute_all, objects, least_area };
+  Object.assign(before, { default_pixel_size });
   const now = { ...chosen_options(), ...scale_for({ folder: result.folder }) };
   const is_same = JSON.stringify(now) === JSON.stringify(before);
   const is_own = result.model === model.number;
@@ -104,8 +126,11 @@ export function show_options(shown) {
   result = shown;
   $("new-scale").hidden = $("new-options").hidden = $("again").hidden = !model;
   $("new-tile").parentElement.hidden = !takes_tile();
-  $("counted-classes").hidden = model?.unit !== "pixel";
-  if (!model) return;
+  $("new-objects").parentElement.hidden =
+    place.task !== "use" || model?.unit !== "pixel" || !model.classes.some(is_background);
+  if (!model) return show_again();
+  if (model.number !== counted_for) $("new-objects").checked = task_of_model(model) === "count";
+  counted_for = model.number;
   const { pixel_size: usual } = settings.recipe;
   $("new-pixel-size").placeholder = usual ? "automatic" : "as each file states it";
   $("new-scale-note").textContent = usual
@@ -137,6 +162,13 @@ export function start_result_options() {
   };
   $("new-pixel-size").oninput = take_scale;
   $("counted-classes").onchange = $("new-options").oninput = show_again;
+  $("new-objects").onchange = show_again;
+  const sizes = document.querySelectorAll("[data-least-area]");
+  for (const field of sizes) field.onchange = () => set_least_area(Math.round(field.value));
+  on("images", () => {
+    for (const field of sizes) field.value = project.settings.least_area || "";
+    show_again();
+  });
   $("measure-scale").onclick = () =>
     ask_for_scale(result.items, chosen_options().pixel_size, (size) => {
       $("new-pixel-size").value = size ?? "";

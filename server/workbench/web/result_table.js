@@ -2,7 +2,7 @@
 //
 // The classes of new images as a table that can be sorted, at first by what needs checking. A row
 // opens the image with its map.
-import { $, make } from "./asking.js";
+import { $, make, number } from "./asking.js";
 import { show_growing, thumbnail } from "./cards.js";
 import { paint_on } from "./paint_view.js";
 import { attempt } from "./project.js";
@@ -51,6 +51,7 @@ function review_control(item) {
 }
 
 // For each class that counts, a column with its area fraction; with a scale, also with its area.
+// For objects, a column with their count instead.
 function area_columns(items) {
   const largest = items.reduce((most, { um2 }) => Math.max(most, ...Object.values(um2 ?? {})), 0);
   const columns = (key, unit, text_of) =>
@@ -63,6 +64,7 @@ function area_columns(items) {
         ({ [key]: { [name]: value } }) =>
           make("td", { class: "figure" }, value === null ? "–" : text_of(value)),
       ]);
+  if (items[0]?.counts) return columns("counts", "count", number);
   return [
     ...columns("shares", "area fraction", (share) => `${(100 * share).toFixed(1)}\u00a0%`),
     ...columns("um2", "area", (area) => area_text(area, null, largest)),
@@ -124,6 +126,12 @@ function about(item) {
       `${name}: ${share === null ? "left out" : share_text(item, name, share)}`,
     );
   const left_out = () => Object.entries(item.shares).filter(([, share]) => share === null);
+  const count = ([name, all]) => make("li", {}, `${name}: ${number(all)}`);
+  const lines = () =>
+    item.counts
+      ? Object.entries(item.counts).map(count)
+      : [...shares_of(item), ...left_out()].map(line);
+  const where = item.result.regions ? " in the region" : "";
   const paint = () => attempt(() => paint_on(item));
   const probability = () => `, with a probability of ${percent(item.probability)}`;
   return [
@@ -137,8 +145,10 @@ function about(item) {
         "The tick below colours each part of the image by its own class. These colours are less " +
           "reliable than the class of the whole image.",
       ),
-    item.shares && make("h2", {}, `Area fractions${item.result.regions ? " in the region" : ""}`),
-    item.shares && make("ul", { class: "list" }, ...[...shares_of(item), ...left_out()].map(line)),
+    (item.counts || item.shares) &&
+      make("h2", {}, (item.counts ? "Objects" : "Area fractions") + where),
+    (item.counts || item.shares) && make("ul", { class: "list" }, ...lines()),
+    item.judged && item.judged(),
     item.pixels && make("p", {}, button({ id: "paint-on" }, paint, "Paint on this image")),
   ].filter((part) => part);
 }
@@ -167,7 +177,8 @@ export function show_answers(items, count = undefined) {
   columns.push(...area_columns(items));
   const named = (wanted) => columns.find(([title]) => title === wanted);
   const chosen = named(order?.title);
-  const [first, , value_of] = chosen ?? named("Check it") ?? COLUMNS[0];
+  const [first, , value_of] =
+    chosen ?? named("Check it") ?? named("Unlike the training images") ?? COLUMNS[0];
   const sign = chosen ? order.sign : 1;
   const compare = (a, b) => (typeof a === "string" ? collator.compare(a, b) : a - b);
   const sorted = [...items].sort((a, b) => sign * compare(value_of(a), value_of(b)));

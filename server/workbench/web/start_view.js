@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The start screen: the project's images, and the three tasks.
+// The start screen: the project's images, and the tasks.
 import { $, make } from "./asking.js";
 import { thumbnail } from "./cards.js";
 import { own, own_item } from "./own_labels.js";
@@ -14,9 +14,12 @@ const SHOWN = 8;
 // A project has one kind of labels at a time; those of the other kind are kept.
 export function suit_settings(task) {
   const suit = (settings) => {
-    if (task === "measure" && !settings.own && has_marks()) {
-      settings.per = "pixel";
-    } else if (task === "measure" && own.paint.painted.length && settings.own !== "pixels") {
+    const has_maps = task === "measure" || task === "count";
+    if (task === "count") settings.per = "object";
+    else if (task !== "use" && settings.per === "object") settings.per = "";
+    if (has_maps && !settings.own && has_marks()) {
+      if (task === "measure") settings.per = "pixel";
+    } else if (has_maps && own.paint.painted.length && settings.own !== "pixels") {
       settings.replaced = settings.recipe.labels ?? settings.replaced;
       delete settings.recipe.labels;
       settings.own = "pixels";
@@ -53,8 +56,9 @@ function show() {
   $("start-title").textContent = names.length
     ? `Your ${count_of(names.length, "image")}`
     : "There are no images yet";
-  if (!is_shown("start") || JSON.stringify(items) === shown) return;
-  shown = JSON.stringify(items);
+  const key = JSON.stringify([items, project.settings.recipe]);
+  if (!is_shown("start") || key === shown) return;
+  shown = key;
   $("start-sheet").replaceChildren(
     ...items.map((item, i) => thumbnail(item, () => view_items(items, i, {}))),
   );

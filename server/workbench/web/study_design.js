@@ -3,9 +3,10 @@
 // The specimen and the condition of each image of a study: where they can be, and what follows.
 // `from` has the choices for "specimen", "condition" and any "second" factor, each with an
 // `expression` or a `column`, and for the `rows` of a table the column of the `image` or of the
-// `specimen`.
+// `specimen`. If the condition is `on_plate`, only the `plate` counts (plate_map.js).
 import { $, make } from "./asking.js";
 import { in_name, pattern_of } from "./label_choices.js";
+import { WELLS, factors_of_plate, levels_of_well, table_of_plate } from "./plate_map.js";
 import { count_of, option, some_of, sorted_into } from "./words.js";
 
 const FOLDERS = ["Its folder", "The folder above", "Two folders above", "Three folders above"],
@@ -44,12 +45,25 @@ function choices_in_names(images) {
   });
 }
 
-// Only two levels of folders that both vary suggest an answer.
-export function usual_design(images) {
+// The expression that finds a well in the name of each image, if there are several wells.
+export const well_expression = (images) =>
+  WELLS.find((expression) => {
+    const wells = values_by(expression, images.filter((one) => !one.left_out));
+    return wells.every(Boolean) && new Set(wells).size > 1;
+  });
+
+export const plate_in = (from) => (from.condition?.on_plate ? from.plate : undefined);
+export const wells_in = (from, images) =>
+  plate_in(from) ? [...new Set(values_by(from.plate.expression, images))].filter(Boolean) : [];
+
+// Only two levels of folders that both vary suggest an answer, and wells if it `has_objects`.
+export function usual_design(images, has_objects) {
   const [specimen, condition] = [0, 1].map((level) => ({ expression: in_folder(level) }));
   const varies = ({ expression }) => new Set(values_by(expression, images)).size > 1;
   const is_sorted = images.every(({ image }) => image.split("/").length > 2);
-  return is_sorted && varies(specimen) && varies(condition) ? { specimen, condition } : {};
+  if (is_sorted && varies(specimen) && varies(condition)) return { specimen, condition };
+  const expression = has_objects && well_expression(images);
+  return expression ? { condition: { on_plate: true }, plate: { expression } } : {};
 }
 
 export function design_by_table(titles, from) {
@@ -67,7 +81,9 @@ export function design_by_table(titles, from) {
 }
 
 const factors_in = (from) =>
-  [from.condition, from.second].filter((one) => one?.expression ?? one?.column);
+  plate_in(from)
+    ? factors_of_plate(from.plate).map((column) => ({ column }))
+    : [from.condition, from.second].filter((one) => one?.expression ?? one?.column);
 export const has_columns = (from) => factors_in(from).some((one) => one.column);
 const uses_table = (from) => has_columns(from) || Boolean(from.specimen?.column);
 
@@ -78,7 +94,7 @@ export const titles_of_factors = (from) =>
     : factors_in(from).map((one, i) => one.column ?? `Factor ${i + 1}`);
 
 // The keys of the task.
-export function options_of_design({ from, table }) {
+export function options_of_design({ from, table }, images = []) {
   const factors = factors_in(from);
   const only = factors.length === 1 ? factors[0] : {};
   const options = { specimen: from.specimen?.expression, condition: only.expression };
@@ -86,6 +102,11 @@ export function options_of_design({ from, table }) {
     options.factor = titles_of_factors(from).map(
       (title, i) => factors[i].column ?? `${title}=${factors[i].expression}`,
     );
+  if (plate_in(from)) {
+    const plate = table_of_plate(from.plate, wells_in(from, images));
+    const columns = `image=,specimen=Well,condition=${only.column ?? ""}`;
+    return { ...options, specimen: from.plate.expression, plate, columns };
+  }
   if (!uses_table(from)) return options;
   const { image = "", specimen = from.specimen?.column ?? "" } = from.rows ?? {};
   const columns = `image=${image},specimen=${specimen},condition=${only.column ?? ""}`;
@@ -94,6 +115,11 @@ export function options_of_design({ from, table }) {
 
 // The images with their `specimen` and `condition`, which are undefined if they are not found.
 export function preview(from, images) {
+  if (plate_in(from))
+    return values_by(from.plate.expression, images).map((specimen, i) => {
+      const own = levels_of_well(from.plate, specimen);
+      return { ...images[i], specimen, condition: own.every(Boolean) ? own.join("/") : "" };
+    });
   const values_of = (choice) => {
     if (choice?.expression) return values_by(choice.expression, images);
     return images.map(() => choice && (choice.column ? "(from the table)" : "all"));
@@ -110,15 +136,17 @@ const is_excluded = ({ image, result }) => result.exclude.includes(image);
 
 // What the person must still do, if anything.
 export function lack_of_design(from, images) {
-  const open = ROLES.find((role) => !from[role]);
-  if (open) return `Choose where the ${open} is named.`;
-  if (uses_table(from) && (!from.rows || (from.rows.specimen && from.specimen.column)))
-    return "Choose what the rows of the table are.";
-  if (options_of_design({ from }).columns?.split(",").length > 3)
-    return "Remove the commas from the titles of these columns, and choose the table again.";
   const lost = preview(from, images).find(
     (one) => !(one.specimen && one.condition) && !one.left_out && !is_excluded(one),
   );
+  if (plate_in(from) && lost?.specimen)
+    return `Fill in the well ${lost.specimen} on the plate map, or remove its tick below.`;
+  const open = !plate_in(from) && ROLES.find((role) => !from[role]);
+  if (open) return `Choose where the ${open} is named.`;
+  if (!plate_in(from) && uses_table(from) && (!from.rows || (from.rows.specimen && from.specimen.column)))
+    return "Choose what the rows of the table are.";
+  if (options_of_design({ from }).columns?.split(",").length > 3)
+    return "Remove the commas from the titles of these columns, and choose the table again.";
   return lost && `${lost.image} does not fit. Choose another rule, or leave it out.`;
 }
 
@@ -137,13 +165,17 @@ export function show_choices({ from, table }, images) {
   const both = [...choices_in_names(images), ...columns("Column", "column")];
   const each = ["Each file is a specimen", { expression: "^(.*?)(?:#[#0-9,]*)?$" }];
   fill_choices("specimen", from.specimen, [...both, each]);
-  fill_choices("condition", from.condition, [...both, ["There is only one condition", {}]]);
+  const of_plate = well_expression(images) ? [["A plate map", { on_plate: true }]] : [];
+  const only = ["There is only one condition", {}];
+  fill_choices("condition", from.condition, [...of_plate, ...both, only]);
   fill_choices("second", from.second ?? {}, [["There is none", {}], ...both]);
   fill_choices("rows", from.rows, [
     ...columns("Images, named in", "image"),
     ...(from.specimen?.column ? [] : columns("Specimens, named in", "specimen")),
   ]);
-  $("study-rows").parentElement.hidden = !uses_table(from);
+  for (const key of ["specimen", "second", "rows"])
+    $(`study-${key}`).parentElement.hidden = Boolean(plate_in(from));
+  $("study-rows").parentElement.hidden ||= !uses_table(from);
   $("study-table").textContent = table ? `Replace ${table.name} …` : "Use a table …";
 }
 

@@ -2,8 +2,8 @@
 //
 // Shows what `fragtrain study` has written. It rounds figures, and computes none.
 import { $, make } from "./asking.js";
-import { for_study } from "./notices.js";
-import { capitalised, project, work_file } from "./project.js";
+import { capitalised, for_study } from "./notices.js";
+import { project, work_file } from "./project.js";
 import { command_details, file_name, option } from "./words.js";
 
 const UNITS = { um: "µm", px: "px", per_mm2: "per mm²", per_megapixel: "per megapixel" };
@@ -19,7 +19,7 @@ const MAIN_FILES = {
 
 export const file_of_study = ({ number }, name) => work_file(`studies/${number}/study/${name}`);
 
-const is_share = ({ measure }) => measure.endsWith("share");
+const is_share = ({ measure }) => measure.endsWith("share") || measure.startsWith("above_");
 
 // A study of 0.6.0 has no titles, decimals, p-values and captions until it is evaluated again.
 function title_of(measure) {
@@ -116,7 +116,8 @@ export function show_output(study, found) {
   const kinds = new Map(reported(found).map((one) => [one.measure, title_of(one)]));
   const before = $("study-measure").value;
   $("study-measure").replaceChildren(...[...kinds].map((pair) => option(...pair)));
-  if (kinds.has(before)) $("study-measure").value = before;
+  const first = kinds.has(before) ? before : [...kinds.keys()].find((key) => /^above_/.test(key));
+  if (first) $("study-measure").value = first;
   $("study-measure").onchange = () => show_measure(study, found);
   show_measure(study, found);
   show_picture(study, found, "figure.png", "study-figure", "study-legend");

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The view Study: which results are compared and how, and the task that evaluates them.
+import { measure_again, name_of_result } from "./applying.js";
 import { $, get_json, make } from "./asking.js";
-import { measure_again, name_of_result } from "./classify_view.js";
 import { count_blindly } from "./counting.js";
 import { upload, when_chosen } from "./dropping.js";
+import { are_means, objects_of, threshold_for } from "./object_columns.js";
+import { names_wells, show_plate } from "./plate_map.js";
 import {
   attempt,
   colours_of_model,
@@ -25,11 +27,14 @@ import {
   has_columns,
   lack_of_design,
   options_of_design,
+  plate_in,
   preview,
   show_assignment,
   show_choices,
   titles_of_factors,
   usual_design,
+  well_expression,
+  wells_in,
 } from "./study_design.js";
 import { file_of_study, files_of_study, show_output } from "./study_output.js";
 import { KEYS_OF_PAPER, show_paper } from "./study_paper.js";
@@ -43,6 +48,7 @@ KEYS.push("margin", "min_diameter", "unweighted", ...KEYS_OF_PAPER);
 let draft = null; // the keys of the task, as the person has chosen them so far
 let records = [], // the result.json of each of its results
   images = [],
+  columns = [], // of their objects, if they have any
   found = null; // the study.json of its last evaluation
 let loads = 0,
   counts_next = false,
@@ -71,7 +77,18 @@ function join(result) {
 function keys_of_task() {
   const within = draft.paired ? draft.within : undefined;
   const keys = Object.fromEntries(KEYS.map((key) => [key, draft[key]]));
-  return { ...keys, within, ...options_of_design(draft) };
+  return { ...keys, within, ...options_of_design(draft, images), ...options_of_objects() };
+}
+
+// The three usual numbers: the count, the positive share and the levels.
+function options_of_objects() {
+  if (!columns.length) return {};
+  const positive = threshold_for(columns);
+  const above = positive && [`${positive.column}=${positive.above}`];
+  const median = columns.filter((one) => are_means(one) || one === positive?.column);
+  const usual = ["count", above && "above", median.length ? "median" : "d50"].filter(Boolean);
+  const report = draft.report?.map((one) => (one.startsWith("above_") ? above && "above" : one));
+  return { above, median, report: report?.filter(Boolean) ?? usual };
 }
 
 const is_current = (study = stored()) =>
@@ -89,6 +106,16 @@ async function evaluate(counts = false) {
   show_list();
 }
 
+function lack_of_points() {
+  const is_open = (one) => one.measure === "share" && !["good", "corrected"].includes(one.verdict);
+  if ($("study-counting").hidden || !found.measures.some(is_open)) return undefined;
+  return {
+    text: "The area fractions are not corrected yet.",
+    is_advice: true,
+    action: ["Count points", () => attempt(() => draw_points(true))],
+  };
+}
+
 // As the functions of guide.js.
 export function lack_of_study() {
   if (!project.results.length) {
@@ -97,7 +124,7 @@ export function lack_of_study() {
   }
   if (!draft || !is_shown("study"))
     return project.studies.some(({ when }) => when) ? undefined : { text: "" };
-  if (is_current()) return undefined;
+  if (is_current()) return lack_of_points();
   if (running()) return { text: "Wait for the task that is running." };
   if (!draft.results.length) return { text: "Tick a result, or measure its images again." };
   if (!draft.results.map(result_of).every((one) => one && fits(one)))
@@ -193,7 +220,8 @@ function conditions_found() {
 
 function show_comparison(assigned) {
   const is_read = found && is_same(stored().from, draft.from);
-  const previewed = has_columns(draft.from) ? [] : assigned.map((one) => one.condition);
+  const is_unread = has_columns(draft.from) && !plate_in(draft.from);
+  const previewed = is_unread ? [] : assigned.map((one) => one.condition);
   const names = new Map(is_read ? conditions_found() : previewed.map((name) => [name, name]));
   if (!names.has(draft.reference)) names.set(draft.reference, draft.reference);
   $("study-reference").replaceChildren(
@@ -213,11 +241,21 @@ function show_comparison(assigned) {
   const ticks = classes.map((name) => tick(name, !out.includes(name), take(name)));
   const hint = "To count every class, tick all in the previous step, and repeat the measurement.";
   refill($("study-counted"), [...ticks, make("p", { class: "soft" }, usual.length ? hint : "")]);
-  $("study-counting").hidden = $("study-advanced").hidden = unit !== "pixel";
+  $("study-advanced").hidden = unit !== "pixel" && unit !== "object";
+  $("study-counting").hidden = unit !== "pixel" || columns.length > 0;
+  $("study-counted").parentElement.hidden = columns.length > 0;
   // New specimens may need more points, and a study that fails shows no other field for them.
   $("study-drawn").hidden = !draft.points;
   for (const field of document.querySelectorAll("[data-study]"))
     field[field.type === "checkbox" ? "checked" : "value"] = draft[field.dataset.study] ?? "";
+}
+
+function touch_plate() {
+  forget_conditions();
+  const assigned = assigned_images();
+  show_assignment(assigned, touch);
+  show_comparison(assigned);
+  touch();
 }
 
 function show() {
@@ -246,6 +284,7 @@ function show() {
     : "";
   const assigned = assigned_images();
   show_choices(draft, images);
+  show_plate(plate_in(draft.from), wells_in(draft.from, images), draft.table, change, touch_plate);
   show_assignment(assigned, touch);
   show_comparison(assigned);
   if (found) {
@@ -273,7 +312,9 @@ async function load() {
   const results = (draft.results = draft.results.filter(result_of));
   const read = await Promise.all(results.map(record_of));
   const output = stored()?.when && (await get_json(file_of_study(stored(), "study.json")));
+  const of_objects = read[0]?.separated && (await objects_of(result_of(results[0])));
   if (turn !== loads) return;
+  columns = of_objects?.columns ?? [];
   [records, found] = [read, output && stored()?.when ? { ...output, loaded: Date.now() } : null];
   const names = results.map((one) => name_of_result(result_of(one)));
   images = results.flatMap((result, i) => {
@@ -286,7 +327,8 @@ async function load() {
   const out = left_out_classes();
   if (!draft.leave_out?.length && records.some((one) => one.leave_out.length < out.length))
     draft.leave_out = out;
-  if (!Object.keys(draft.from).length) draft.from = usual_design(images);
+  if (!Object.keys(draft.from).length) draft.from = usual_design(images, columns.length > 0);
+  if (draft.from.condition?.on_plate) draft.from.plate ??= { expression: well_expression(images) };
   show();
 }
 
@@ -349,7 +391,9 @@ async function take_table(files) {
   const [{ name }] = files;
   const { upload: number } = await upload(files);
   const titles = await get_json(`v1/uploads/${number}/columns?${new URLSearchParams({ name })}`);
-  if (!is_same(titles, draft.table?.titles)) {
+  if (names_wells(titles) && well_expression(images) && !design_by_table(titles, {}).rows) {
+    draft.from.condition = { on_plate: true };
+  } else if (!is_same(titles, draft.table?.titles)) {
     draft.from = design_by_table(titles, draft.from);
     forget_conditions();
   }

@@ -3,9 +3,10 @@
 // Starts the one task that runs at a time, and shows its progress, its output and how it has ended.
 import { $, get_json, make, pause, say_problem } from "./asking.js";
 import { curves_of } from "./curves.js";
-import { for_study, message_of, sentence, with_notices } from "./notices.js";
+import { for_study, sentence } from "./notices.js";
 import { attempt, on, project, saved, send, tell, text_of_error } from "./project.js";
 import { TASK_NAMES as NAMES, time_left } from "./queue.js";
+import { message_of, with_notices } from "./records.js";
 import { with_remedy } from "./result_options.js";
 import { is_shown, place } from "./views.js";
 import { button, command_details, count_of, is_confirmed, percent } from "./words.js";

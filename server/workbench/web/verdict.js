@@ -2,16 +2,22 @@
 //
 // A verdict on the page: the figure with its interval, then each cause of doubt once, with a button
 // if the page can cure it. All else is one click away.
-import { make } from "./asking.js";
-import { for_page, with_notices } from "./notices.js";
+import { make, number } from "./asking.js";
+import { for_page } from "./notices.js";
 import { SMALL_SAMPLE, has_small_sample } from "./own_labels.js";
 import { change_settings, project } from "./project.js";
+import { with_notices } from "./records.js";
 import { show_control, show_view } from "./views.js";
 import { button, count_of, percent, percent_range, some_of } from "./words.js";
 
 const POOR_OVERLAP = 0.5;
 
-export function accuracy_text({ balanced_accuracy: accuracy, mean_iou: overlap }) {
+const is_of_maps = ({ unit }) => unit === "pixel" || unit === "object";
+const is_counting = () => project.settings.per === "object";
+
+export function accuracy_text(made) {
+  const { balanced_accuracy: accuracy, mean_iou: overlap, average_precision: precision } = made;
+  if (typeof precision === "number") return `AP ${precision.toFixed(2)}`;
   if (typeof overlap === "number") return `IoU ${overlap.toFixed(2)}`;
   return typeof accuracy === "number" ? percent(accuracy) : "untested";
 }
@@ -31,15 +37,33 @@ export function grade_text(verdict) {
   if (!verdict) return "It is not known how good this classifier is.";
   const [headline, first] = [headline_of(verdict), for_page(verdict.summary?.[0] ?? "").text];
   if (verdict.grade === "chance") return headline;
-  const needs_count = verdict.unit === "pixel" && !verdict.complete_images;
+  const needs_count = verdict.unit === "pixel" && !verdict.complete_images && !is_counting();
   const relief = needs_count ? " The intervals of a point count are valid all the same." : "";
   return `${headline} ${first}${relief}`;
 }
 
+// For the side of a map: how good its model is, and what to do about a mistake.
+export function beside_map(made, verdict) {
+  let next = "If it is wrong, paint on its mistakes, and train again.";
+  if (made?.settings.own !== "pixels")
+    next = "If it is wrong, add masks or outlines of images like this, and train again.";
+  const grade = { class: "beside-map", "data-grade": verdict?.grade ?? "unknown" };
+  return make("p", grade, grade_text(verdict), " ", make("b", {}, next));
+}
+
 function figure_of(verdict) {
-  const { unit, interval, mean_iou: overlap, mean_iou_interval: ends } = verdict;
+  const { interval, mean_iou: overlap, mean_iou_interval: ends } = verdict;
   const figure = (value, ...rest) => make("p", { class: "lead" }, make("b", {}, value), ...rest);
-  if (unit !== "pixel") {
+  const range_of = (both) => (both ? ` (${both.map((end) => end.toFixed(2)).join(" to ")})` : "");
+  if (verdict.objects && verdict.average_precision !== null) {
+    const { labelled, found } = verdict.objects;
+    return figure(
+      verdict.average_precision.toFixed(2),
+      ` average precision${range_of(verdict.average_precision_interval)}; `,
+      `it counts ${number(found)} objects where the labels have ${number(labelled)}`,
+    );
+  }
+  if (!is_of_maps(verdict)) {
     if (!verdict.estimated) return "";
     return figure(
       percent(verdict.balanced_accuracy),
@@ -48,23 +72,22 @@ function figure_of(verdict) {
     );
   }
   if (overlap === null) return "";
-  const range = ends ? ` (${ends.map((end) => end.toFixed(2)).join(" to ")})` : "";
   const right = `; ${percent(verdict.accuracy)} of the labelled pixels are right`;
-  return figure(overlap.toFixed(2), ` mean IoU${range}${right}`);
+  return figure(overlap.toFixed(2), ` mean IoU${range_of(ends)}${right}`);
 }
 
 function basis_of(verdict) {
   const { unit, items, images, groups, chance, estimated, summary } = verdict;
-  if (unit === "pixel" ? !images : !estimated) return for_page(summary.join(" ")).text;
+  if (is_of_maps(verdict) ? !images : !estimated) return for_page(summary.join(" ")).text;
   const { added = 0, reviewed = 0 } = verdict.label_origins ?? {};
-  const tested = unit === "pixel" ? count_of(images, "image") : count_of(items - added, unit);
+  const tested = is_of_maps(verdict) ? count_of(images, "image") : count_of(items - added, unit);
   const { found_groups: found, unknown_specimens: unknown } = verdict;
   return [
     `Tested on ${verdict.on_random_sample ? "a random sample of " : ""}${tested}`,
     added > 0 ? ` and ${added} chosen ones of the classes that it lacks` : "",
     !unknown && groups < (items ?? images) ? ` of ${count_of(groups, "specimen")}` : "",
     found && !unknown ? ", which were found by their looks and names" : "",
-    unit === "pixel" ? "." : `. Guessing scores ${percent(chance)}.`,
+    is_of_maps(verdict) ? "." : `. Guessing scores ${percent(chance)}.`,
     reviewed > 0
       ? ` It has also learned from ${count_of(reviewed, "reviewed prediction")}, which ` +
         `cannot test it.`
@@ -168,8 +191,10 @@ function causes_of({ verdict, warnings = [], notes = [] }, actions) {
     ]);
   if (verdict.unit === "pixel" && !verdict.complete_images)
     causes.push([
-      "Strokes cannot test the area fractions. A point count in the last step gives " +
-        "their intervals.",
+      is_counting()
+        ? "Strokes cannot test the counts. Check the outlines in the next step, also in dim images."
+        : "Strokes cannot test the area fractions. A point count in the last step gives " +
+          "their intervals.",
     ]);
   return causes.filter(([text]) => text);
 }

@@ -4,6 +4,7 @@
 // the pixels of the page, and zoom 0 shows each of them.
 import { $, get_json, make, number } from "./asking.js";
 import { class_chooser } from "./cards.js";
+import { show_channels } from "./channels.js";
 import { start_cropping } from "./cropping.js";
 import { add_marks, start_fragments } from "./layers.js";
 import { sentence } from "./notices.js";
@@ -86,8 +87,14 @@ function add_tiles({ item, info }) {
     minNativeZoom: -info.most_halvings,
     updateWhenZooming: false,
   });
-  tiles.getTileUrl = (at) =>
-    address("tile.jpg", item, { box: undefined, halvings: -at.z, column: at.x, row: at.y });
+  // Leaflet's own redraw() forgets that the tiles end at zoom 0.
+  const brightness = show_channels(info, Boolean(tool?.sees_as_model), () =>
+    tiles.remove().addTo(map),
+  );
+  tiles.getTileUrl = ({ x: column, y: row, z }) => {
+    const tile = { halvings: -z, column, row, brightness: brightness() };
+    return address("tile.jpg", item, { box: undefined, ...tile });
+  };
   tiles.on("loading", () => delete $("slide").dataset.loaded);
   tiles.on("load", () => ($("slide").dataset.loaded = item.name));
   tiles.on("tileerror", ({ tile }) => get_json(tile.src, shown?.signal).catch(say_in_viewer));
@@ -157,7 +164,8 @@ export function step(by) {
 // the address of the `outlines` that a model has found with the `colour_of` their classes.
 // With a tool, the image is plain unless that `has_marks`. A tool may have the `id` of its panel,
 // enter(map, shown), leave(), close(), and press(event), which returns whether it has used the key.
-// If it `is_blind`, nothing but the surroundings of an item's box is shown.
+// If it `is_blind`, nothing but the surroundings of an item's box is shown. If it `sees_as_model`,
+// only the model's channels are on at first.
 export function view_items(all, first, with_tool = null) {
   tool?.leave?.();
   [items, index, tool] = [all, first, with_tool];

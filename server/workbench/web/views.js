@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The three tasks, the views that are their steps, and the address of each, so that Back works.
+// The tasks, the views that are their steps, and the address of each, so that Back works.
 import { $ } from "./asking.js";
 import { tell } from "./project.js";
 
@@ -29,6 +29,18 @@ export const TASKS = {
       study: "Study",
     },
   },
+  count: {
+    name: "Count objects",
+    about: "Paint a few cells or particles, and get their counts, levels and positive share.",
+    steps: {
+      images: "Images",
+      paint: "Paint",
+      specimens: "Specimens",
+      model: "Model",
+      classify: "Objects",
+      study: "Study",
+    },
+  },
   use: {
     name: "Use a model",
     about: "Apply a model of yours, or the file of a colleague, to new images.",
@@ -38,6 +50,9 @@ export const TASKS = {
 
 // The `task` is null on the start screen and under Project.
 export const place = { task: null, view: null };
+
+// What the open task learns from masks, as `fragtrain auto --per` names it; nothing for classes.
+export const unit_of_task = () => ({ measure: "pixel", count: "object" })[place.task];
 
 export const is_shown = (name) => place.view === name;
 

@@ -11,6 +11,7 @@ constexpr std::int64_t kMostPixelsOfOneBlock = std::int64_t{1} << 24;
 constexpr double kMostCellsOfOneBlock = 400'000;
 constexpr std::int64_t kStepOnSlides = 2, kCellsPerEdgeOnSlides = 256;
 constexpr std::int64_t kShownAcross = 3, kShownDown = 2;  // blocks
+constexpr std::int64_t kFineEdge = kStepOnSlides * kCellsPerEdgeOnSlides;
 
 // The first of `count` blocks whose middle is nearest to that place, which counts in blocks.
 std::int64_t first_block_around(double place, std::int64_t count, std::int64_t all) {
@@ -20,16 +21,18 @@ std::int64_t first_block_around(double place, std::int64_t count, std::int64_t a
 
 }  // namespace
 
-PaintBlocks::PaintBlocks(const SourcePixels& source, const PageInfo& page)
+PaintBlocks::PaintBlocks(const SourcePixels& source, const PageInfo& page, bool is_fine)
     : footprint_(source.footprint()), page_width_(page.width), page_height_(page.height) {
   const std::int64_t pixels = source.width() * source.height();
   const bool is_slide = std::max(pixels, page.width * page.height) > kMostPixelsOfOneBlock;
   step_ = static_cast<std::int64_t>(
       std::ceil(std::sqrt(static_cast<double>(pixels) / kMostCellsOfOneBlock)));
   if (is_slide) step_ = std::min(step_, kStepOnSlides);
+  if (is_fine) step_ = 1;
   columns_ = std::max<std::int64_t>(1, source.width() / step_);
   rows_ = std::max<std::int64_t>(1, source.height() / step_);
   edge_ = is_slide && step_ == kStepOnSlides ? kCellsPerEdgeOnSlides : std::max(columns_, rows_);
+  if (is_fine && pixels > kShownAcross * kShownDown * kFineEdge * kFineEdge) edge_ = kFineEdge;
 }
 
 std::size_t PaintBlocks::size() const {

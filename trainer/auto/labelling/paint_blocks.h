@@ -20,7 +20,8 @@ using PageBox = std::array<double, 4>;  // left, top, width and height, in pixel
 
 class PaintBlocks {
  public:
-  PaintBlocks(const SourcePixels& source, const PageInfo& page);
+  // If it `is_fine`, each pixel is a cell, and an image of over 1.6 megapixels has several blocks.
+  PaintBlocks(const SourcePixels& source, const PageInfo& page, bool is_fine = false);
 
   // A cell has this many pixels of the source per edge, and the features of the one in its middle.
   std::int64_t step() const { return step_; }

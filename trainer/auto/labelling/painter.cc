@@ -12,6 +12,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/image/formats/read.h"
+#include "libfrag/image/objects/watershed.h"
 #include "trainer/auto/pixels/pixel_card.h"
 #include "trainer/auto/prepare/items.h"
 #include "trainer/model/pixels/pixel_map.h"
@@ -44,12 +45,30 @@ PixelClassifier features_for_painting(Unlabelled& images, const LabellingRequest
   return made;
 }
 
+void keep_outlines(const PaintedObjects& wanted, Preview& preview) {
+  const Box all{0, 0, preview.values.width(), preview.values.height()};
+  LabelImage map(all.width, all.height);
+  for (std::int64_t y = 0; y < all.height; ++y) map.add_row(y, preview.values.row(y));
+  Separation how{.least_area = wanted.least_area};
+  std::fill_n(how.classes.begin(), kUnlabelled, true);
+  how.classes[wanted.background] = false;
+  const ObjectMap found = separate_objects(map, how).objects;
+  for (const MapObject& one : found.objects()) preview.areas.push_back(one.area);
+  preview.values =
+      found.outlines_in(all, [&](std::size_t i) { return found.objects()[i].class_number; });
+  for (std::int64_t y = 0; y < all.height; ++y)
+    std::replace(preview.values.row(y), preview.values.row(y) + all.width, kUnlabelled,
+                 std::uint8_t{0});
+}
+
 }  // namespace
 
-Painter::Painter(const LabellingRequest& request, std::string strokes)
+Painter::Painter(const LabellingRequest& request, std::string strokes,
+                 std::optional<PaintedObjects> objects)
     : folder_(request.images),
       pattern_(std::move(strokes)),
       seed_(request.seed),
+      objects_(objects),
       images_(request, Target::pixel),
       made_(features_for_painting(images_, request)) {}
 
@@ -71,7 +90,8 @@ std::uint32_t Painter::source_of(const std::string& name) const {
 PaintBlocks Painter::blocks_of(std::uint32_t source) const {
   const SourcePixels stored = images_.data.folder->open_source(source);
   const Catalog& catalog = images_.catalog();
-  return {stored, stored.file().info(catalog.sources()[source].page, catalog.recipe().picked)};
+  return {stored, stored.file().info(catalog.sources()[source].page, catalog.recipe().picked),
+          objects_.has_value()};
 }
 
 std::vector<float> Painter::compute_features(std::uint32_t source, const Box& cells,
@@ -123,7 +143,7 @@ const std::vector<float>& Painter::features_of(std::uint32_t source, const Paint
   const Box cells = blocks.cells_of(block);
   auto kept = static_cast<std::size_t>(cells.width * cells.height);
   std::erase_if(features_, [&](const Features& one) {
-    return (kept += one.numbers.size() / width()) > kKeptCells;
+    return (kept += one.numbers.size() / width()) > (objects_ ? 2 : 1) * kKeptCells;
   });
   features_.push_front({source, block, compute_features(source, cells, blocks.step())});
   return features_.front().numbers;
@@ -243,6 +263,7 @@ Preview Painter::preview(const std::string& name, const std::optional<Point>& pl
       }
     });
   }
+  if (objects_) keep_outlines(*objects_, preview);
   return preview;
 }
 

@@ -27,12 +27,22 @@ struct Preview {
   Image values;
   PageBox box{};   // that it covers
   PageBox used{};  // what the crop leaves; on a slide, `box` is only a part of it
+  // Of the objects that it shows, in pixels.
+  std::vector<std::int64_t> areas{};
+};
+
+// A preview then has every pixel, and only the outlines of the objects that `predict --separate`
+// would find.
+struct PaintedObjects {
+  std::uint8_t background = 0;  // its value in the strokes; all others are objects
+  double least_area = 0;
 };
 
 class Painter {
  public:
   // `strokes` is a pattern for masks, as in a recipe. Errors as Unlabelled.
-  Painter(const LabellingRequest& request, std::string strokes);
+  Painter(const LabellingRequest& request, std::string strokes,
+          std::optional<PaintedObjects> objects = {});
 
   // Reads the masks that have changed. The result follows from the images and the masks alone. Of
   // a slide, it shows the part around that pixel of the page, or else around its middle.
@@ -74,6 +84,7 @@ class Painter {
   const std::filesystem::path folder_;  // of the images
   const std::string pattern_;
   const std::uint64_t seed_;
+  const std::optional<PaintedObjects> objects_;
   Unlabelled images_;
   PixelClassifier made_;          // without a head
   std::list<Features> features_;  // of the last blocks, the newest first

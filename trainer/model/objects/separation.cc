@@ -12,6 +12,7 @@ namespace frag::trainer {
 namespace {
 
 constexpr std::array<std::string_view, 4> kWaysToSeparate{"", "shape", "depth", "masks"};
+constexpr auto kUsualLeastArea = static_cast<int>(kLeastRegionArea);
 
 PerLabel<bool> flags_of_classes(const ModelCard& card, const Separated& separated) {
   PerLabel<bool> flags{};
@@ -25,7 +26,11 @@ bool Separated::has(const std::string& name) const {
   return by == By::nothing || std::ranges::count(classes, name) > 0;
 }
 
-Separated separated_by(const ModelCard& card, const std::vector<std::string>& by_shape) {
+Separated separated_by(const ModelCard& card, const std::vector<std::string>& by_shape,
+                       int least_area) {
+  if (least_area < 0 || (least_area > 0 && by_shape.empty()))
+    throw Error(Errc::usage, spelled("--least-area") + " takes a positive number, and needs " +
+                                 spelled("--separate"));
   const bool has_depths = task_of(card.target).has_depths;
   if (has_depths && !by_shape.empty())
     throw Error(Errc::usage, "this model has learned to separate its objects; leave out " +
@@ -40,6 +45,7 @@ Separated separated_by(const ModelCard& card, const std::vector<std::string>& by
     if (has_depths ? !is_ground(card.labels, name) : std::ranges::count(by_shape, name) > 0)
       made.classes.push_back(name);
   }
+  if (!has_depths) made.least_area = least_area > 0 ? least_area : kUsualLeastArea;
   if (!has_depths && made.classes == card.classes)
     throw Error(Errc::usage, "objects have a shape only against a background; leave that out of " +
                                  spelled("--separate"));
@@ -49,7 +55,8 @@ Separated separated_by(const ModelCard& card, const std::vector<std::string>& by
 Json to_json(const Separated& separated) {
   if (!separated) return {};
   return {{"by", kWaysToSeparate.at(static_cast<std::size_t>(separated.by))},
-          {"classes", separated.classes}};
+          {"classes", separated.classes},
+          {"least_area", separated.least_area}};
 }
 
 Separated separated_from_json(const Json& json, const std::string& what) {
@@ -59,7 +66,8 @@ Separated separated_from_json(const Json& json, const std::string& what) {
   if (way == kWaysToSeparate.end())
     throw Error(Errc::bad_input, what + " is from a later release of libfrag; install that");
   return {static_cast<Separated::By>(way - kWaysToSeparate.begin()),
-          json_get<std::vector<std::string>>(json, "classes", what)};
+          json_get<std::vector<std::string>>(json, "classes", what),
+          json_get_or(json, "least_area", 0, what)};
 }
 
 PerLabel<bool> classes_of_objects(const ModelCard& card) {
@@ -72,7 +80,7 @@ Separation separation_for(const ModelCard& card, const Separated& separated,
   if (depths != nullptr)
     return {classes, depths, card.objects.least_depth, card.objects.prominence,
             card.objects.least_area};
-  return {.classes = classes, .least_area = kLeastRegionArea};
+  return {.classes = classes, .least_area = static_cast<double>(separated.least_area)};
 }
 
 std::vector<std::uint64_t> counts_of(const ObjectMap& objects, std::size_t classes) {

@@ -18,6 +18,7 @@ struct Separated {
   enum class By { nothing, shape, depth, masks };
   By by = By::nothing;                 // then it has only connected regions
   std::vector<std::string> classes{};  // that consist of objects
+  int least_area = 0;                  // by shape, in pixels
 
   explicit operator bool() const { return by != By::nothing; }
   // Without any separation, all classes have regions.
@@ -26,8 +27,9 @@ struct Separated {
 };
 
 // `by_shape` are the classes that the user has named. Errc::usage for an unknown one, for all, and
-// for any if the model has depths.
-Separated separated_by(const ModelCard& card, const std::vector<std::string>& by_shape = {});
+// for any if the model has depths. A `least_area` of 0 is the usual one; any other needs classes.
+Separated separated_by(const ModelCard& card, const std::vector<std::string>& by_shape = {},
+                       int least_area = 0);
 
 Json to_json(const Separated& separated);
 // Null is none. Errc::bad_input begins with `what`.

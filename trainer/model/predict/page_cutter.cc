@@ -5,7 +5,6 @@
 #include <memory>
 #include <numeric>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +13,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/features/feature_store.h"
 #include "libfrag/dataset/withdrawn.h"
+#include "libfrag/image/channel_names.h"
 #include "libfrag/ingest/cut/examine.h"
 #include "trainer/data/dyes.h"
 #include "trainer/data/input_match.h"
@@ -23,20 +23,6 @@ namespace {
 
 // Beyond it, the stated pixel size is probably wrong, and the image would fill the memory.
 constexpr double kMostEnlargement = 8;
-
-// As --channels counts them, unless each has a name of its own.
-std::vector<std::string> names_of_channels(const ImageFile& file, std::uint32_t page) {
-  std::vector<std::string> names = file.info(page, {0}).names;
-  if (names.empty() && file.info(page).channels == 3) return {"red", "green", "blue"};
-  names.resize(std::max<std::size_t>(1, names.size()));
-  for (std::string& name : names) name.erase(0, name.find_first_not_of("_-. "));  // as in _GFP
-  const std::set distinct(names.begin(), names.end());
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    if (distinct.size() < names.size() || distinct.contains(""))
-      names[i] = "ch" + std::to_string(i);
-  }
-  return names;
-}
 
 RawChannels raw_channels(const ImageFile& file, Source row, const Recipe& of_model,
                          std::int64_t whole_bytes) {

@@ -59,7 +59,8 @@ export async function get(path, signal, tag = null) {
       continue;
     }
     const problem = await response.json().catch(() => ({}));
-    throw new Error(problem.detail ?? `${path}: status ${response.status}`);
+    const error = new Error(problem.detail ?? `${path}: status ${response.status}`);
+    throw Object.assign(error, { is_unanswered: !problem.detail && response.status > 501 });
   }
 }
 

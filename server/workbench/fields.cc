@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "server/workbench/fields.h"
+
+#include <re2/re2.h>
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <mutex>
+
+#include "libfrag/base/file.h"
+#include "libfrag/base/scattered.h"
+#include "libfrag/ingest/cut/channel_files.h"
+#include "libfrag/ingest/cut/group_channels.h"
+#include "libfrag/ingest/survey/proposal.h"
+#include "libfrag/labels/file_walk.h"
+
+namespace frag::workbench {
+namespace {
+
+namespace fs = std::filesystem;
+using FieldsByFile = std::map<std::string, std::vector<fs::path>>;
+
+std::vector<ChannelField> whole_fields(const std::vector<std::string>& names,
+                                       const std::vector<std::string>& marks) {
+  std::vector<ChannelField> fields = find_channel_fields(names, marks).fields;
+  std::erase_if(fields, [](const ChannelField& one) { return !one.problem.empty(); });
+  return fields;
+}
+
+FieldsByFile fields_in(const fs::path& folder, const Settings& settings) {
+  const Recipe recipe = settings.recipe();
+  FieldsByFile fields;
+  if (!recipe.labels.table.empty() && fs::exists(folder / recipe.labels.table)) {
+    for (LabelledFile& row : settings.scan(folder).files)
+      fields[row.name] = std::move(row.channel_files);
+  }
+  const FolderWalk walk = walk_folder(folder, "", recipe.links == FolderLinks::all);
+  for (const ChannelField& field : whole_fields(walk.files, recipe.channel_files)) {
+    std::vector<fs::path> files;
+    files.reserve(field.files.size());
+    for (const std::string& name : field.files) files.push_back(folder / name);
+    for (const std::string& name : field.files) fields.emplace(name, files);
+  }
+  return fields;
+}
+
+}  // namespace
+
+// A page asks for many thumbnails at once, so one walk of the folder serves for a moment.
+LabelledFile field_of(const fs::path& folder, const std::string& name, const Settings& settings) {
+  using Clock = std::chrono::steady_clock;
+  static std::mutex mutex;
+  static std::string walked;
+  static Clock::time_point until;
+  static FieldsByFile fields;
+  LabelledFile entry;
+  entry.path = folder / name;
+  entry.name = name;
+  if (settings.recipe().channel_files.empty()) return entry;
+  const std::string key = folder.string() + settings.keys.dump();
+  const std::lock_guard lock(mutex);
+  if (key != walked || Clock::now() > until || !fields.contains(name)) {
+    fields = fields_in(folder, settings);
+    walked = key;
+    until = Clock::now() + std::chrono::seconds(3);
+  }
+  entry.channel_files = fields[name];
+  return entry;
+}
+
+LabelledFile link_field(const fs::path& folder, const std::string& name, const Settings& settings,
+                        const fs::path& to) {
+  const auto link = [&](fs::path& file) {
+    const fs::path made = to / file.lexically_relative(folder);
+    make_folders(made.parent_path());
+    if (!fs::is_symlink(made)) fs::create_symlink(file, made);
+    file = made;
+  };
+  LabelledFile entry = field_of(folder, name, settings);
+  link(entry.path);
+  std::ranges::for_each(entry.channel_files, link);
+  return entry;
+}
+
+Json offer_to_join(const std::vector<std::string>& names) {
+  constexpr std::uint64_t kTried = 8;
+  static const RE2 kRandomPart("[0-9A-F-]{36}");  // MetaMorph's, which differs in every file
+  for (const std::uint64_t i : scattered(names.size(), kTried)) {
+    std::vector<std::string> marks = marks_of_channels(names[i], names);
+    for (std::string& mark : marks) {
+      mark = literal_expression(mark);
+      RE2::Replace(&mark, kRandomPart, kRandomPart.pattern());
+    }
+    const std::vector<ChannelField> fields = whole_fields(names, marks);
+    if (!fields.empty() && 2 * fields.size() * marks.size() >= names.size())
+      return {{"marks", marks}, {"fields", fields.size()}, {"files", fields.front().files}};
+  }
+  return {};
+}
+
+}  // namespace frag::workbench

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The map of the trained model below the brush, so that a person paints on the mistakes of what is
+// measured. It comes from a result of that model, or else from a prediction of this one image.
+import { place_of } from "./applying.js";
+import { $, get_json } from "./asking.js";
+import { assistant } from "./assistant.js";
+import { found_layer, regions_in } from "./layers.js";
+import { train } from "./model_actions.js";
+import { has_new_strokes } from "./own_labels.js";
+import { attempt, name_of_model, on, project, task_of_model } from "./project.js";
+import { with_notices } from "./records.js";
+import { options_to_count } from "./result_options.js";
+import { beside_map } from "./verdict.js";
+import { say_in_viewer } from "./viewer.js";
+import { place } from "./views.js";
+
+const REACH = 1024, // of the part of a slide, in the model's pixels
+  GRID = 512;
+
+function suitable_model() {
+  const { model } = project;
+  const task = model && task_of_model(model);
+  return task && task !== "classify" && [task, "use"].includes(place.task) ? model : null;
+}
+
+// It moves in steps, so that a small move of the view needs no new map.
+function box_around(focus, { width, height, micrometres_per_pixel: stated }) {
+  const { pixel_size, micrometres_per_pixel: chosen } = project.settings.recipe;
+  const factor = Math.max(1, chosen / (pixel_size || stated) || 1);
+  const [x, y] = (focus ?? [width / 2, height / 2]).map((at) =>
+    Math.max(0, Math.round(Math.round(at / GRID / factor) * GRID * factor - REACH * factor)),
+  );
+  const edge = Math.round(2 * REACH * factor);
+  return [x, y, Math.min(edge, width - x), Math.min(edge, height - y)];
+}
+
+function kept_outlines({ model, objects, least_area }, item) {
+  const { result } = project;
+  const is_same = (one) => one.file === item.file && `${one.upload}` === `${item.upload}`;
+  const suits =
+    result?.model === model &&
+    !(result.regions || result.reading) &&
+    result.folder === item.folder &&
+    [result.objects, result.least_area].join() === [objects, least_area].join();
+  return suits ? result.items.find(is_same)?.outlines : undefined;
+}
+
+// `show` takes the layer, or null while there is none, and the box of a slide that it covers.
+// `changed` is called when the person chooses another overlay. Returns is_chosen(), and update(),
+// which takes the image as viewer.js shows it, with `focus` and `is_slide`, and returns the former.
+export function model_overlay(show, changed) {
+  let wanted = null; // the `key` and `json` of the question, the image's `info`, and any `box`
+  const is_chosen = () => Boolean(suitable_model()) && $("overlay").value === "model";
+  const take = (outlines, key) =>
+    key === wanted?.key &&
+    show(found_layer(regions_in(outlines, wanted.info), project.model.colour_of), wanted.box);
+  const ask = assistant({
+    path: "v1/outlines",
+    status: $("paint-status"),
+    question: () => wanted?.json,
+    take: ({ outlines }, json) => take(outlines, JSON.stringify(json)),
+  });
+
+  function show_panel(model) {
+    $("overlay-choice").hidden = !model;
+    $("paint-train").hidden = !model || !has_new_strokes();
+    $("overlay").options[0].text = model ? `What ${name_of_model(model)} finds` : "";
+    $("paint-verdict").replaceChildren(
+      is_chosen() ? beside_map(model, with_notices(model).verdict) : "",
+    );
+  }
+
+  function question_for(model, { item, info, focus, is_slide }) {
+    const json = { model: model.number, image: item.file, ...place_of(item) };
+    json.pixel_size = project.settings.recipe.pixel_size;
+    if (model.unit === "pixel" && task_of_model(model) === "count")
+      Object.assign(json, options_to_count());
+    const kept = kept_outlines(json, item);
+    const box = is_slide && !kept ? box_around(focus, info) : null;
+    if (box) {
+      const [x, y] = [box[0] - info.origin[0], box[1] - info.origin[1]];
+      const [right, bottom] = [x + box[2], y + box[3]];
+      json.regions = { [item.file]: [[[x, y], [right, y], [right, bottom], [x, bottom]]] };
+    }
+    return { key: JSON.stringify(json), json, info, box, kept };
+  }
+
+  function update(shown) {
+    const model = suitable_model(),
+      before = wanted;
+    show_panel(model);
+    wanted = shown && is_chosen() ? question_for(model, shown) : null;
+    if (wanted && wanted.key !== before?.key) {
+      const { kept, key, box } = wanted;
+      show(null, box);
+      if (kept) get_json(kept).then((outlines) => take(outlines, key), say_in_viewer);
+      else ask();
+    }
+    return is_chosen();
+  }
+
+  $("overlay").onchange = () => {
+    show(null, null);
+    changed();
+    $("slide").focus();
+  };
+  $("paint-train").onclick = () => {
+    $("viewer").close();
+    attempt(train);
+  };
+  on("model", () => ($("overlay").value = "model"));
+  return { is_chosen, update };
+}
