@@ -10,6 +10,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/image/formats/formats.h"
+#include "libfrag/ingest/cut/channel_files.h"
 #include "libfrag/ingest/cut/group_rule.h"
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/tables/folder_tables.h"
@@ -104,6 +105,25 @@ Json without_classes(const std::vector<std::string>& files, const std::string& p
           {"problem", problem}};
 }
 
+// Without labels, no scan says that a file is a further channel, or that its field is incomplete.
+void explain_fields(const std::vector<std::string>& images, const std::vector<std::string>& marks,
+                    Json& left_out) {
+  std::map<std::string, std::string> reasons;
+  for (const Json& one : left_out) reasons[one["name"]] = one["reason"];
+  const ChannelFields found = find_channel_fields(images, marks);
+  for (const std::string& name : found.unmarked)
+    reasons[name] = "its name has none of the marks of the channels";
+  for (const ChannelField& field : found.fields) {
+    for (const std::string& name : field.files) {
+      if (!field.problem.empty()) reasons[name] = field.problem;
+      if (field.problem.empty() && name != field.files.front()) reasons.erase(name);
+    }
+  }
+  left_out.clear();
+  for (const auto& [name, reason] : reasons)
+    left_out.push_back({{"name", name}, {"reason", reason}});
+}
+
 }  // namespace
 
 std::string entry_name(const LabelledFile& entry) {
@@ -129,9 +149,11 @@ Json list_images(const fs::path& images, const Settings& settings) {
   std::erase_if(walk.files, [](const std::string& name) { return !is_utf8(name); });
   list["tables"] = tables_among(images, walk.files, settings.recipe().labels.file);
   list["files"] = walk.files;
-  list["join"] = settings.keys.contains("channel_files")
-                     ? Json()
-                     : offer_to_join(images_among(images, walk.files, settings.recipe().exclude));
+  const Recipe recipe = settings.recipe();
+  const std::vector<std::string> names = images_among(images, walk.files, recipe.exclude);
+  list["join"] = settings.keys.contains("channel_files") ? Json() : offer_to_join(names);
+  if (!recipe.channel_files.empty() && (!settings.own.empty() || list["problem"] != ""))
+    explain_fields(names, recipe.channel_files, list["left_out"]);
   return list;
 }
 

@@ -285,8 +285,10 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
     return Json::object();
   });
   add("GET", "/v1/uploads/{number}/columns", [&](Asked request) {
-    auto titles = cells_in_table(project, {{"upload", whole_number_in(request, "number")},
-                                          {"name", text_in(request, "name")}})[0]
+    auto titles = cells_in_table(project,
+                                 {{"upload", whole_number_in(request, "number")},
+                                  {"name", text_in(request, "name")}},
+                                 1)[0]
                       .get<std::vector<std::string>>();
     std::erase(titles, "");
     return Json(titles);
@@ -294,7 +296,7 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
   add("GET", "/v1/table", [&](Asked request) {
     Json table{{"name", text_in(request, "name")}};
     if (request.param("upload")) table["upload"] = whole_number_in(request, "upload");
-    return cells_in_table(project, table);
+    return cells_in_table(project, table, request.param("titles") ? 1 : SIZE_MAX);
   });
   add("GET", "/v1/results/{number}/objects", [&](Asked request) {
     return column_of_objects(project, whole_number_in(request, "number"),

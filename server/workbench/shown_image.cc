@@ -28,8 +28,10 @@ const LabelledFile& existing_file(const LabelledFile& entry) {
   throw Error(Errc::not_found, entry.path.string() + " has been moved or removed");
 }
 
-// For a channel whose file states none: that of its dye, or else those of Fiji's composites.
-Colour usual_colour(const std::string& label, std::size_t place) {
+// For a channel whose file states none: that of its dye, or else those of Fiji's composites. Joined
+// files begin with green and magenta, which all eyes can tell apart.
+Colour usual_colour(const std::string& label, std::size_t place, bool is_joined) {
+  constexpr std::array<std::size_t, 9> kOfJoined{1, 5, 2, 6, 0, 4, 7, 8, 3};
   static const std::array<std::pair<const char*, Colour>, 9> kColours{
       {{"red|rfp|cherry|tritc|cy3|5[569]\\d", {255, 0, 0}},
        {"green|gfp|fitc|cy2|488", {0, 255, 0}},
@@ -43,7 +45,8 @@ Colour usual_colour(const std::string& label, std::size_t place) {
   for (const auto& [dyes, colour] : kColours) {
     if (RE2::PartialMatch(without_case(label), dyes)) return colour;
   }
-  return kColours[place % kColours.size()].second;
+  place %= kColours.size();
+  return kColours[is_joined ? kOfJoined[place] : place].second;
 }
 
 Box within(const Box& box, std::int64_t width, std::int64_t height) {
@@ -66,7 +69,7 @@ ShownImage::ShownImage(const LabelledFile& entry, std::uint32_t page, const Reci
       info_(file_.info(page, {0})),
       taken_(recipe.picked),
       has_dyes_(!info_.names.empty()) {
-  name_channels();
+  name_channels(!entry.channel_files.empty());
   if (has_dyes_) {
     for (const ShownChannel& one : channels_) options_.picked.push_back(one.number);
   }
@@ -76,7 +79,7 @@ ShownImage::ShownImage(const LabelledFile& entry, std::uint32_t page, const Reci
   if (has_dyes_ || (info_.channels == 1 && info_.bits == 16)) choose_levels();
 }
 
-void ShownImage::name_channels() {
+void ShownImage::name_channels(bool is_joined) {
   constexpr std::size_t kLongestLabel = 60;
   std::vector<std::string> names = names_of_channels(file_, page_);
   names.resize(std::min<std::size_t>(names.size(), UINT8_MAX + 1));
@@ -91,7 +94,7 @@ void ShownImage::name_channels() {
     const std::string label =
         one_line(looks[i].label.empty() ? names[i] : looks[i].label, kLongestLabel);
     channels_.push_back({printable(names[i]), label,
-                         looks[i].colour.value_or(usual_colour(label, channels_.size())),
+                         looks[i].colour.value_or(usual_colour(label, channels_.size(), is_joined)),
                          static_cast<std::uint8_t>(i)});
   }
 }

@@ -63,7 +63,7 @@ class ShownImage {
 
  private:
   bool can_be_seen_whole() const;
-  void name_channels();
+  void name_channels(bool is_joined);
   void choose_levels();
   Image in_colours(const Image& levels, Brightness brightness) const;
   Image read_small(const std::optional<Box>& box, std::int64_t edge) const;

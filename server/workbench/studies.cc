@@ -158,7 +158,7 @@ TaskPlan plan_study(const Project& project, const Task& task) {
   return {command, {}, finish};
 }
 
-Json cells_in_table(const Project& project, const Json& table) {
+Json cells_in_table(const Project& project, const Json& table, std::size_t most) {
   const fs::path file = table.contains("upload")
                             ? project.work() / dropped_table(project, table)
                             : below(below(project.root(), project.settings().folder),
@@ -168,7 +168,7 @@ Json cells_in_table(const Project& project, const Json& table) {
   };
   Json rows = Json::array();
   read_table(read_file(file, kMaxTableBytes), file.filename(), {rate}, [&](const CsvRow& row) {
-    rows.push_back(Words(row.fields.begin(), row.fields.end()));
+    if (rows.size() < most) rows.push_back(Words(row.fields.begin(), row.fields.end()));
   });
   if (!rows.empty() && rate(rows[0].get<Words>()) > 0) return rows;
   throw http::HttpError(400, file.filename().string() + " needs two columns with titles; add them");

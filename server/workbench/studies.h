@@ -21,9 +21,9 @@ Json list_studies(Project& project);
 Task prepare_study(Project& project, const Json& asked);
 TaskPlan plan_study(const Project& project, const Task& task);
 
-// The titles and then the other rows of the table with that "name", in an "upload" or else among
-// the images. Errors as read_table().
-Json cells_in_table(const Project& project, const Json& table);
+// The titles and then the other rows, `most` in all, of the table with that "name", in an "upload"
+// or else among the images. Errors as read_table().
+Json cells_in_table(const Project& project, const Json& table, std::size_t most = SIZE_MAX);
 // The specimens.csv of a study of one result, with the specimens of the project's recipe.
 std::string table_of_specimens(const Project& project, int result);
 

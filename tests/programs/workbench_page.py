@@ -241,12 +241,14 @@ class Page:
 
     def check_fit(self):
         """Nothing scrolls sideways, no name is cut off, every control has a name, and no text shows
-        a failed calculation."""
+        a failed calculation or names an option of a command."""
         wide = "one.checkVisibility() && one.scrollWidth > one.clientWidth"
         assert not any(self.each("html, .content, aside, .list .name, figcaption > *", wide))
         assert not (unnamed := self.tab.value(UNNAMED)), unnamed
         assert self.each("img[src=x]") == []
         assert not re.search(r"\b(NaN|undefined|null)\b|\[object", text := self.text("body")), text
+        prose = "[...document.querySelectorAll('p, li')].map((one) => one.textContent).join('\\n')"
+        assert not (option := re.search(r".*(?<!\S)--[a-z].*", self.tab.value(prose))), option[0]
 
     def check_access(self):
         """If FRAG_AXE names the file axe.min.js, axe-core must find nothing."""

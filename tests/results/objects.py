@@ -19,11 +19,12 @@ import numpy as np
 import tifffile
 from PIL import Image
 from pixels import learn, run
-from scipy import ndimage, spatial
-from skimage import feature, filters, io, measure, segmentation
+from scipy import spatial
+from skimage import io, measure, segmentation
 
-sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
+sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("programs", "peers")]
 from discs import matches, rows_of
+from plate import separated, without_specks
 
 
 def diameters(mask: np.ndarray) -> np.ndarray:
@@ -196,22 +197,10 @@ def mosaic(folder: Path) -> None:
     )
 
 
-def nuclei_by_script(dna: np.ndarray) -> np.ndarray:
-    """A threshold and a watershed, as a laboratory's script would do it."""
-    smooth = ndimage.gaussian_filter(dna, 1)
-    inside = ndimage.binary_opening(smooth > filters.threshold_otsu(np.minimum(smooth, 100)))
-    blurred = ndimage.gaussian_filter(dna, 2.5)
-    peaks = feature.peak_local_max(blurred, 5, labels=inside.astype(int), exclude_border=False)
-    seeds = np.zeros(dna.shape, int)
-    seeds[tuple(peaks.T)] = np.arange(1, len(peaks) + 1)
-    nuclei = segmentation.watershed(-smooth, seeds, mask=inside)
-    return nuclei * (np.bincount(nuclei.ravel())[nuclei] >= 20)
-
-
 def draw_well(dna: np.ndarray, ours: np.ndarray, file: str) -> None:
     """The image, the outlines of the script, and ours."""
     seen = np.dstack([(dna / 255) ** 0.55] * 3)
-    panels = [segmentation.mark_boundaries(seen, one) for one in (nuclei_by_script(dna), ours)]
+    panels = [segmentation.mark_boundaries(seen, one) for one in (without_specks(separated(dna)), ours)]
     Image.fromarray(np.uint8(255 * np.hstack([seen, *panels]))).save(file)
 
 
@@ -230,7 +219,7 @@ def plate(folder: Path) -> None:
         own = np.array(ratios[f"Channel1-{name}"])
         shares.setdefault(row["SBS_Controls"], []).append(np.mean(own[~np.isnan(own)] > 1.3))
         dna = np.array(Image.open(raw / f"Channel2-{name}").convert("L"), float)
-        errors[name] = len(own) / len(diameters(nuclei_by_script(dna))) - 1
+        errors[name] = len(own) / len(diameters(without_specks(separated(dna)))) - 1
         if abs(errors[name]) > 0.1:
             draw_well(dna, tifffile.imread(f"wells/Channel1-{name}.objects.tif"), f"{name}.png")
     low, high = np.array(shares["-1"]), np.array(shares["1"])

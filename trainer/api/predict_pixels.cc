@@ -324,7 +324,8 @@ class PixelPrediction final : public PredictRun {
                    true});
     }
     const bool lacks_class = verdict.warns_of("partial");
-    if (counted_.has_all() && (lacks_class || (verdict.maps && !tested_shares))) {
+    if (counted_.has_all() &&
+        (lacks_class || (verdict.maps && !tested_shares && !objects_.separated()))) {
       tell_remark(
           {"its labels covered only a part of the images, but these area fractions are of "
            "the whole " +

@@ -317,10 +317,13 @@ std::vector<Figure> plots_of_study(const Study& study) {
           return std::string_view("/\\:*?\"<>| ").find(one) != std::string_view::npos;
         },
         '_');
-    const std::string name = plots.empty() ? "plot.svg" : "plot-" + key + ".svg";
-    if (study.options.report.empty()) plots.push_back(StudyPlot(study).draw(name, kind));
+    const bool has_all = study.options.report.empty();
+    const std::string name = has_all && plots.empty() ? "plot.svg" : "plot-" + key + ".svg";
+    if (has_all || study.measures[kind.front()].question)
+      plots.push_back(StudyPlot(study).draw(name, kind));
   }
-  if (plots.empty()) plots.push_back(StudyPlot(study).draw("plot.svg", chosen));
+  if (!study.options.report.empty() || plots.empty())
+    plots.insert(plots.begin(), StudyPlot(study).draw("plot.svg", chosen));
   return plots;
 }
 

@@ -197,7 +197,9 @@ Response Laboratory::pass_to_project(const Visit& visit) {
   const auto posts = [&](const char* path) {
     return request.method == "POST" && request.path == path;
   };
-  if ((posts("/v1/sorting") || posts("/v1/preview")) && !encoders_.is_settled(kForImages, false)) {
+  const bool needs_encoder =
+      posts("/v1/sorting") || (posts("/v1/preview") && !request.param("filters"));
+  if (needs_encoder && !encoders_.is_settled(kForImages, false)) {
     return Response::json({{"state", "starting"},
                            {"output", "the server downloads the foundation model\n"},
                            {"progress", nullptr},

@@ -13,7 +13,7 @@ const STARTING_MS = 300;
 // Returns a function to call after each change. One question is under way at a time, and the last
 // one is always about the newest state. `question` gives its body, or null if none is wanted now;
 // `take` gets the answer and that body. `status` is an element.
-export function assistant({ path, status, question, take }) {
+export function assistant({ path, query = () => "", status, question, take }) {
   let is_asking = false,
     is_due = false;
 
@@ -36,7 +36,7 @@ export function assistant({ path, status, question, take }) {
   async function ask_until_current() {
     for (let json; is_due && (json = question());) {
       is_due = false;
-      const answer = await send(path, { json });
+      const answer = await send(path + query(), { json });
       if (answer.state === "failed")
         return show_failure(with_notices(answer).problem, answer.command, answer.output);
       if (answer.state === "ready") {

@@ -179,7 +179,7 @@ function show_notes() {
         project.settings.recipe.labels && problem,
         ...notes,
         ...findings,
-        !problem &&
+        (!problem || project.settings.recipe.channel_files) &&
           lacking.length > 0 &&
           `${count_of(lacking.length, "file")} left out; see Left out`,
         few.length > 0 &&

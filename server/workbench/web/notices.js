@@ -50,6 +50,7 @@ const OF_STUDIES = [
   [["leave-out"], "Classes that count"],
   [["points"], "Points in all"],
   [["min-diameter"], "Least diameter"],
+  [["default-pixel-size"], "a scale, in the previous step"],
   ...CONTROLS,
 ];
 
@@ -61,7 +62,8 @@ function without_paths(text) {
   const named = folders.reduce((rest, folder) => rest.replaceAll(`${folder}/`, ""), text);
   return folders
     .reduce((rest, folder) => rest.replaceAll(folder, "the project"), named)
-    .replaceAll(/(\.\.\/)+\S*?(?=strokes\/|labels\.csv)|\buploads\/\d+\//g, "");
+    .replaceAll(/(\.\.\/)+\S*?(?=strokes\/|labels\.csv)|\buploads\/\d+\//g, "")
+    .replace(/\bstudies\/\d+\/plate\.csv/, "the plate map");
 }
 
 // The name of a file at the start keeps its letters.

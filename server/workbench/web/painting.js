@@ -324,6 +324,7 @@ export function start_painting() {
   of_model = model_overlay(show_map_of_model, ask);
   ask_preview = assistant({
     path: "v1/preview",
+    query: () => (is_counting() ? "?filters=1" : ""), // so a laboratory downloads no encoder
     status: $("paint-status"),
     question: () =>
       shown && !of_model.is_chosen() && { image: shown.item.name, at: focus?.map(Math.round) },

@@ -117,16 +117,22 @@ function grid_of(title, levels, wells, touch) {
   return make("div", { class: "wide" }, make("table", { class: "plate" }, titles, ...rows.map(line)));
 }
 
-// `dropped` is a table of the study, if it has one. `change` takes an edit and shows all again, and
-// `touch` notes one that leaves these fields as they are.
-export function show_plate(plate, wells, dropped, change, touch) {
+// Those among the images, each with its `name` and `titles`. What cannot be read is not offered.
+export async function tables_for_plate() {
+  const read = async ({ name }) => {
+    const path = `v1/table?${new URLSearchParams({ name, titles: 1 })}`;
+    return { name, titles: (await get_json(path).catch(() => [[]]))[0] };
+  };
+  return Promise.all(project.listing.tables.map(read));
+}
+
+// `change` takes an edit and shows all again, and `touch` notes one that keeps these fields.
+export function show_plate(plate, wells, tables, change, touch) {
   $("study-plate").hidden = !plate;
   if (!plate) return;
-  const tables = project.listing.tables.map(({ name, columns }) => ({ name, titles: columns }));
-  if (dropped) tables.push(dropped);
   for (const title of FACTORS) {
     const fill = (column) =>
-      change(async () => (plate[title] = await levels_in_table(column, wells)));
+      change(async () => touch((plate[title] = await levels_in_table(column, wells))));
     refill($(`plate-${title.toLowerCase()}`), [
       grid_of(title, (plate[title] ??= {}), wells, touch),
       table_choice(tables, fill),

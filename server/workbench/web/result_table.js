@@ -8,9 +8,7 @@ import { paint_on } from "./paint_view.js";
 import { attempt } from "./project.js";
 import { review_text, reviewing } from "./reviewing.js";
 import { view_items } from "./viewer.js";
-import { area_text, button, option, percent, refill, swatch } from "./words.js";
-
-const collator = new Intl.Collator("en", { numeric: true });
+import { area_text, button, by_numbers, option, percent, refill, swatch } from "./words.js";
 
 let order = null; // the `title` of a column, and a `sign`
 
@@ -175,12 +173,13 @@ function row_of(items, index, columns) {
 export function show_answers(items, count = undefined) {
   const columns = COLUMNS.filter(([, key]) => items[0]?.[key] !== undefined);
   columns.push(...area_columns(items));
+  $("answers").classList.toggle("maps", Boolean(items[0]?.pixels));
   const named = (wanted) => columns.find(([title]) => title === wanted);
   const chosen = named(order?.title);
   const [first, , value_of] =
     chosen ?? named("Check it") ?? named("Unlike the training images") ?? COLUMNS[0];
   const sign = chosen ? order.sign : 1;
-  const compare = (a, b) => (typeof a === "string" ? collator.compare(a, b) : a - b);
+  const compare = (a, b) => (typeof a === "string" ? by_numbers(a, b) : a - b);
   const sorted = [...items].sort((a, b) => sign * compare(value_of(a), value_of(b)));
   const titles = columns.map(([title]) => {
     const own = title === first ? sign : 0;

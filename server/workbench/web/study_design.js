@@ -7,7 +7,7 @@
 import { $, make } from "./asking.js";
 import { in_name, pattern_of } from "./label_choices.js";
 import { WELLS, factors_of_plate, levels_of_well, table_of_plate } from "./plate_map.js";
-import { count_of, option, some_of, sorted_into } from "./words.js";
+import { by_numbers, count_of, option, some_of, sorted_into } from "./words.js";
 
 const FOLDERS = ["Its folder", "The folder above", "Two folders above", "Three folders above"],
   WORDS = [0, 1, 2, 3, 4, 5];
@@ -220,7 +220,8 @@ function cells_of_specimen(images, changed) {
 // A row per specimen. `changed` is called when an image is left out or taken back.
 export function show_assignment(assigned, changed) {
   const cell = (name) => (name ? make("td", {}, name) : make("td", { class: "soft" }, "none"));
-  const specimens = sorted_into(assigned, (one) => `${one.condition ?? ""}\n${one.specimen ?? ""}`);
+  const key_of = (one) => `${one.condition ?? ""}\n${one.specimen ?? ""}`;
+  const specimens = sorted_into(assigned, key_of, by_numbers);
   $("study-assignment").replaceChildren(
     ...[...specimens.values()].map((own) =>
       make("tr", {}, cell(own[0].condition), ...cells_of_specimen(own, changed)),

@@ -6,7 +6,7 @@ import { $, get_json, make } from "./asking.js";
 import { count_blindly } from "./counting.js";
 import { upload, when_chosen } from "./dropping.js";
 import { are_means, objects_of, threshold_for } from "./object_columns.js";
-import { names_wells, show_plate } from "./plate_map.js";
+import { names_wells, show_plate, tables_for_plate } from "./plate_map.js";
 import {
   attempt,
   colours_of_model,
@@ -48,6 +48,7 @@ KEYS.push("margin", "min_diameter", "unweighted", ...KEYS_OF_PAPER);
 let draft = null; // the keys of the task, as the person has chosen them so far
 let records = [], // the result.json of each of its results
   images = [],
+  tables = [], // that may fill its plate map
   columns = [], // of their objects, if they have any
   found = null; // the study.json of its last evaluation
 let loads = 0,
@@ -250,9 +251,11 @@ function show_comparison(assigned) {
     field[field.type === "checkbox" ? "checked" : "value"] = draft[field.dataset.study] ?? "";
 }
 
+// Each dose with each other one would be many comparisons.
 function touch_plate() {
   forget_conditions();
-  const assigned = assigned_images();
+  const assigned = preview(draft.from, images);
+  if (assigned.some((one) => one.condition === "0")) draft.reference = "0";
   show_assignment(assigned, touch);
   show_comparison(assigned);
   touch();
@@ -284,7 +287,8 @@ function show() {
     : "";
   const assigned = assigned_images();
   show_choices(draft, images);
-  show_plate(plate_in(draft.from), wells_in(draft.from, images), draft.table, change, touch_plate);
+  const offered = tables.concat(draft.table ?? []);
+  show_plate(plate_in(draft.from), wells_in(draft.from, images), offered, change, touch_plate);
   show_assignment(assigned, touch);
   show_comparison(assigned);
   if (found) {
@@ -329,6 +333,8 @@ async function load() {
     draft.leave_out = out;
   if (!Object.keys(draft.from).length) draft.from = usual_design(images, columns.length > 0);
   if (draft.from.condition?.on_plate) draft.from.plate ??= { expression: well_expression(images) };
+  if (plate_in(draft.from)) tables = await tables_for_plate();
+  if (turn !== loads) return;
   show();
 }
 

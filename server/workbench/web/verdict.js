@@ -37,7 +37,9 @@ export function grade_text(verdict) {
   if (!verdict) return "It is not known how good this classifier is.";
   const [headline, first] = [headline_of(verdict), for_page(verdict.summary?.[0] ?? "").text];
   if (verdict.grade === "chance") return headline;
-  const needs_count = verdict.unit === "pixel" && !verdict.complete_images && !is_counting();
+  if (verdict.unit === "pixel" && is_counting())
+    return `${headline} Strokes cannot test the counts, so check the outlines.`;
+  const needs_count = verdict.unit === "pixel" && !verdict.complete_images;
   const relief = needs_count ? " The intervals of a point count are valid all the same." : "";
   return `${headline} ${first}${relief}`;
 }

@@ -65,15 +65,17 @@ export const some_of = (values) =>
 export const spread = (list, count) =>
   list.filter((_, i) => i % Math.max(1, Math.floor(list.length / count)) === 0).slice(0, count);
 
+export const by_numbers = new Intl.Collator("en", { numeric: true }).compare;
+
 // A map from each key to its items, sorted by key.
-export function sorted_into(items, key_of) {
+export function sorted_into(items, key_of, compare = (one, other) => (one < other ? -1 : 1)) {
   const groups = new Map();
   for (const item of items) {
     const key = key_of(item);
     if (!groups.has(key)) groups.set(key, []);
     groups.get(key).push(item);
   }
-  return new Map([...groups].sort(([one], [other]) => (one < other ? -1 : 1)));
+  return new Map([...groups].sort(([one], [other]) => compare(one, other)));
 }
 
 export function button(attributes, onclick, ...children) {

@@ -104,7 +104,7 @@ def check_study(page, work, wells):
     assert page.each("#study-output[hidden]")
     page.click("[aria-label='Use the specimen C02']")
     page.go_on("Evaluate")
-    page.wait_for("#study-output:not([hidden]) #study-methods", "C02")
+    page.wait_for("#study-output:not([hidden]) #study-methods", "1 image was left out")
 
 
 def check_correcting(page, wells):
