@@ -87,6 +87,14 @@ void equalise(Image& image) {
   apply_table(image, table);
 }
 
+Image steps_in_rows(const Image& image) {
+  Image steps(image.width() - 1, image.height(), image.channels(), image.bits());
+  const cv::Mat all = as_mat(image);
+  cv::Mat to = as_mat(steps);
+  cv::absdiff(all.colRange(0, to.cols), all.colRange(1, all.cols), to);
+  return steps;
+}
+
 void clahe(Image& image) {
   const cv::Ptr<cv::CLAHE> correction = cv::createCLAHE(2.0, {8, 8});
   cv::Mat pixels = as_mat(image);

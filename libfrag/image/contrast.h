@@ -30,6 +30,10 @@ class Histogram {
 // [0, max]; max is 255 or 65,535. Does nothing if high <= low.
 void stretch_levels(Image& image, std::uint16_t low, std::uint16_t high);
 
+// The absolute difference of each sample from that of the next pixel in its row. The image is at
+// least two pixels wide.
+Image steps_in_rows(const Image& image);
+
 // Flattens the histogram: replaces each sample v by (C(v) - C(least)) * max / (total - C(least)),
 // rounded to nearest, where C(v) is the number of samples <= v. RGB channels share one table, which
 // preserves the order of their values.

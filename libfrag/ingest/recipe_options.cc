@@ -52,7 +52,10 @@ constexpr std::pair<std::string_view, const char*> kRulesOfKeys[] = {
      "Give 2 to 16 regular expressions. By default, `channels` then picks all of them."},
     {"bits", "Other sources stay at 8 bits, and 16 does not go with the channels `rgb`."},
     {"contrast",
-     "`stretch` maps the 0.5th percentile to black and the 99.5th to white. `equalise` flattens "
+     "`stretch` maps the 0.5th percentile to black and the 99.5th to white. `limited` does so too, "
+     "but keeps them at least 20 times the noise apart, so that an empty field stays dark; the "
+     "noise is half a level more than the median difference of neighbours in a row. `equalise` "
+     "flattens "
      "the histogram, and `clahe` does so locally (8x8 parts, clip limit 2). Each channel of a list "
      "is corrected by itself."},
     {"range",

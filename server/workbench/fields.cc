@@ -10,7 +10,6 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/scattered.h"
-#include "libfrag/ingest/cut/channel_files.h"
 #include "libfrag/ingest/cut/group_channels.h"
 #include "libfrag/ingest/survey/proposal.h"
 #include "libfrag/labels/file_walk.h"
@@ -36,7 +35,8 @@ FieldsByFile fields_in(const fs::path& folder, const Settings& settings) {
       fields[row.name] = std::move(row.channel_files);
   }
   const FolderWalk walk = walk_folder(folder, "", recipe.links == FolderLinks::all);
-  for (const ChannelField& field : whole_fields(walk.files, recipe.channel_files)) {
+  for (const ChannelField& field : fields_at_any_depth(walk.files, recipe.channel_files)) {
+    if (!field.problem.empty()) continue;
     std::vector<fs::path> files;
     files.reserve(field.files.size());
     for (const std::string& name : field.files) files.push_back(folder / name);
@@ -46,6 +46,26 @@ FieldsByFile fields_in(const fs::path& folder, const Settings& settings) {
 }
 
 }  // namespace
+
+std::vector<ChannelField> fields_at_any_depth(const std::vector<std::string>& names,
+                                              const std::vector<std::string>& marks) {
+  std::map<std::string, std::vector<std::string>> below;  // the rest of each name, by its folders
+  for (const std::string& name : names) {
+    std::size_t start = 0;
+    do {
+      below[name.substr(0, start)].push_back(name.substr(start));
+      start = name.find('/', start) + 1;
+    } while (start > 0);
+  }
+  std::vector<ChannelField> all;
+  for (const auto& [folder, own] : below) {
+    for (ChannelField& field : find_channel_fields(own, marks).fields) {
+      for (std::string& file : field.files) file.insert(0, folder);
+      all.push_back(std::move(field));
+    }
+  }
+  return all;
+}
 
 // A page asks for many thumbnails at once, so one walk of the folder serves for a moment.
 LabelledFile field_of(const fs::path& folder, const std::string& name, const Settings& settings) {

@@ -7,10 +7,15 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/labels/labels.h"
+#include "libfrag/ingest/cut/channel_files.h"
 #include "server/workbench/settings.h"
 
 namespace frag::workbench {
+
+// The fields that a command would find if it were given any of the folders in these names. Those of
+// outer folders come first, and a file may be in several.
+std::vector<ChannelField> fields_at_any_depth(const std::vector<std::string>& names,
+                                              const std::vector<std::string>& marks);
 
 // The file with that name below `folder`, with the `channel_files` of its field if it has all.
 // Thread-safe.

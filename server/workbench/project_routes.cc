@@ -171,9 +171,8 @@ void add_labelling_routes(http::Router& router, Project& project, Labelling& lab
   });
   add("POST", "/v1/sorting", [&](Asked) { return labelling.sorting(); });
   add("POST", "/v1/preview", [&](Asked request) { return labelling.preview(json_in(request)); });
-  add("POST", "/v1/outlines", [&](Asked request) {
-    return Json{{"state", "ready"}, {"outlines", outlines_by_model(project, json_in(request))}};
-  });
+  add("POST", "/v1/outlines",
+      [&](Asked request) { return outlines_by_model(project, json_in(request)); });
   add("GET", "/v1/results/{number}/points", [&](Asked request) {
     return list_points(project, file_of_points(project, whole_number_in(request, "number")));
   });

@@ -3,8 +3,10 @@
 
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <ctime>
 #include <map>
+#include <mutex>
 #include <string>
 
 #include "libfrag/base/child_process.h"
@@ -24,6 +26,7 @@
 #include "server/workbench/offered_folders.h"
 #include "server/workbench/point_counts.h"
 #include "server/workbench/reviews.h"
+#include "server/workbench/shown_image.h"
 #include "server/workbench/strokes.h"
 #include "server/workbench/studies.h"
 #include "server/workbench/uploads.h"
@@ -91,7 +94,8 @@ void add_options_of_scope(const Json& asked, const fs::path& folder, Words& word
     words.push_back("--region=" + (folder / "regions/{dir}/{name}.geojson").string());
 }
 
-// Only a classifier of pixels must be told; all its classes but the background are objects.
+// Only a classifier of pixels must be told; all its classes but the background are objects. Returns
+// whether there will be objects.
 bool add_options_of_objects(const Json& facts, const Json& asked, Words& words) {
   const Json unit = facts.value(Json::json_pointer("/verdict/unit"), Json());
   if (unit != "pixel" || !json_get_or(asked, "objects", false, "task")) return unit == "object";
@@ -184,7 +188,70 @@ Task task_to_resume(Project& project, const Json& asked) {
   return task;
 }
 
+// Of a slide, the part around that pixel which the model sees as 2,048 pixels.
+std::optional<Box> part_to_map(const PageInfo& page, const Recipe& recipe, const Json& asked) {
+  constexpr double kEdge = 2048;
+  if (static_cast<double>(page.width * page.height) <= kMostStrokePixels) return std::nullopt;
+  const double size = recipe.pixel_size > 0 ? recipe.pixel_size : page.micrometres_per_pixel;
+  const std::int64_t edge =
+      std::llround(kEdge * std::max(1.0, size > 0 ? recipe.micrometres_per_pixel / size : 1));
+  const auto [x, y] = json_get_or(asked, "at", std::array{page.width / 2, page.height / 2}, "task");
+  const std::int64_t width = std::min(edge, page.width), height = std::min(edge, page.height);
+  return Box{std::clamp(x, width / 2, page.width - width + width / 2) - width / 2,
+             std::clamp(y, height / 2, page.height - height + height / 2) - height / 2, width,
+             height};
+}
+
 }  // namespace
+
+Json outlines_by_model(Project& project, Json asked) {
+  static std::mutex one_at_a_time;
+  const std::lock_guard lock(one_at_a_time);
+  const fs::path model =
+      project.work() / model_folder(project, json_get<int>(asked, "model", "task"));
+  project.consents().check_module(model);
+  const Settings settings = project.settings();
+  const fs::path images = project.work() / images_of_task(project, asked);
+  const auto name = json_get<std::string>(asked, "image", "task");
+  fs::path image = below(images, name);
+  const auto number = static_cast<std::uint32_t>(settings.recipe().page.value_or(0));
+  const ShownImage shown(field_of(images, name, settings), number, settings.recipe());
+  if (shown.file().pages() > 1 && !settings.recipe().page)
+    throw Error(Errc::bad_input, name + " has several pages; choose one under Images, Advanced");
+
+  const TemporaryFolder scratch("frag-workbench");
+  const fs::path linked = scratch.path() / "images", outlines = scratch.path() / "outlines";
+  // Its other channels may lie in other folders.
+  if (!link_field(images, name, settings, linked).channel_files.empty()) image = linked;
+  Words words{installed_program("fragtrain"),
+              "predict",
+              model,
+              image,
+              "--geojson",
+              outlines,
+              "--geojson-form",
+              "regions"};
+  add_options_of_objects(facts_of_model(model), asked, words);
+  add_options_for_pixels(asked, words);
+  Json answer{{"state", "ready"}, {"box", nullptr}};
+  asked.erase("regions");
+  if (const std::optional<Box> box = part_to_map(shown.info(), settings.recipe(), asked)) {
+    const std::int64_t x = box->x - shown.info().origin_x, y = box->y - shown.info().origin_y;
+    const Json ring{
+        {x, y}, {x + box->width, y}, {x + box->width, y + box->height}, {x, y + box->height}};
+    const Json regions{{"regions", {{name, Json::array({ring})}}}};
+    write_json(scratch.path() / "region.geojson", files_of_regions(regions, {}).begin()->second);
+    words.emplace_back("--region=region.geojson");
+    answer["box"] = {box->x, box->y, box->width, box->height};
+  }
+  add_options_of_scope(asked, {}, words);
+  run_child(project.on_device(std::move(words)), scratch.path());
+  for (const fs::directory_entry& file : fs::directory_iterator(outlines)) {
+    if (file.path().extension() == ".geojson") answer["outlines"] = read_json(file);
+  }
+  if (answer.contains("outlines")) return answer;
+  throw http::HttpError(400, "this model draws no map");
+}
 
 Json options_of_reading() {
   Json options = Json::array();
@@ -210,40 +277,6 @@ Words command_for_maps(Project& project, int number, const fs::path& folder) {
   add_options_for_pixels(asked, words);
   add_options_of_scope(asked, result_folder(project, number), words);
   return project.on_device(std::move(words));
-}
-
-Json outlines_by_model(Project& project, const Json& asked) {
-  const fs::path model =
-      project.work() / model_folder(project, json_get<int>(asked, "model", "task"));
-  project.consents().check_module(model);
-  const fs::path images = project.work() / images_of_task(project, asked);
-  const auto name = json_get<std::string>(asked, "image", "task");
-  const TemporaryFolder scratch("frag-workbench");
-  const fs::path linked = scratch.path() / "images", outlines = scratch.path() / "outlines";
-  fs::path image = below(images, name);
-  // Its other channels may lie in other folders.
-  if (!link_field(images, name, project.settings(), linked).channel_files.empty()) image = linked;
-  Words words{installed_program("fragtrain"),
-              "predict",
-              model,
-              image,
-              "--geojson",
-              outlines,
-              "--geojson-form",
-              "regions"};
-  add_options_of_objects(facts_of_model(model), asked, words);
-  add_options_for_pixels(asked, words);
-  if (const double size = json_get_or(asked, "default_pixel_size", 0.0, "task"); size != 0)
-    words.push_back("--default-pixel-size=" + Json(size).dump());
-  for (const auto& [unused, region] : files_of_regions(asked, scratch.path())) {
-    write_json(scratch.path() / "region.geojson", region);
-    words.emplace_back("--region=region.geojson");
-  }
-  run_child(project.on_device(std::move(words)), scratch.path());
-  for (const fs::directory_entry& file : fs::directory_iterator(outlines)) {
-    if (file.path().extension() == ".geojson") return read_json(file);
-  }
-  throw http::HttpError(400, "this model draws no map");
 }
 
 Task prepare_applying(Project& project, const Json& asked) {

@@ -25,9 +25,9 @@ std::vector<std::string> images_to_apply_to(const Project& project, const Json& 
 Task prepare_applying(Project& project, const Json& asked);
 TaskPlan plan_applying(Project& project, const Task& task);
 
-// The GeoJSON that "classify" would write for one `image` of `asked`. It waits for the command, so
-// give a slide a region. Errors as prepare_applying() and run_child().
-Json outlines_by_model(Project& project, const Json& asked);
+// The GeoJSON `outlines` that "classify" would write for one `image` of `asked`. Of a slide, they
+// cover a `box` around the pixel `at`. Errors as prepare_applying() and run_child().
+Json outlines_by_model(Project& project, Json asked);
 
 // With its upload, unless another result, a reviewed prediction or a stroke needs that.
 void remove_result(Project& project, int number);

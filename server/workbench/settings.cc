@@ -27,7 +27,7 @@ Recipe Settings::recipe() const try {
 Json Settings::keys_to_learn() const {
   Json all = keys;
   if (paints_objects() && !all.contains("range") && !all.contains("bits"))
-    all.emplace("contrast", "stretch");
+    all.emplace("contrast", "limited");
   return all;
 }
 

@@ -36,7 +36,8 @@ struct Settings {
   // Then a classifier of pixels learns from filters alone, whose borders are sharper than those of
   // an encoder's patches, and its objects are separated by their shape.
   bool paints_objects() const { return per == "object" && own == kOwnPixels; }
-  // With a stretch for painted objects, so that they are found in dim and bright images alike.
+  // With a stretch for painted objects, so that they are found in dim and bright images alike,
+  // and not in the noise of empty ones.
   Json keys_to_learn() const;
   // The keys with the defaults of `frag cut`. Errors as parse_recipe().
   Recipe recipe() const;

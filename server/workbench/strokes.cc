@@ -83,6 +83,28 @@ PixelSize size_of_mask(const PageInfo& page) {
   return {scaled(page.width), scaled(page.height)};
 }
 
+// Strokes from before the files were joined move to the first of their field, which the page shows.
+// Returns whether this row's strokes are there.
+bool bring_to_first_channel(Project& project, NamedRows& table, NamedRows::Row& row) {
+  std::string& image = table.cell(row, "path");
+  const auto [folder, name] = place_to_paint(project, image);
+  const std::vector<fs::path> files = field_of(folder, name, project.settings()).channel_files;
+  if (files.empty() || files.front() == folder / name) return true;
+  const std::string first = image.substr(0, image.size() - name.size()) +
+                            files.front().lexically_relative(folder).string();
+  const auto is_first = [&](const NamedRows::Row& one) { return table.cell(one, "path") == first; };
+  if (fs::exists(mask_of_strokes(project, first))) return false;
+  project.claim();
+  const fs::path mask = mask_of_strokes(project, image);
+  if (std::ranges::none_of(table.rows, is_first)) {
+    image = first;
+    table.cell(row, "content") = project.contents().of(files.front());
+    table.write(project.work() / kStrokeTable);
+  }
+  move_mask(mask, mask_of_strokes(project, first));
+  return true;
+}
+
 }  // namespace
 
 Overpainted draw_stroke(Image& mask, const Stroke& stroke) {
@@ -214,9 +236,21 @@ std::vector<std::string> follow_strokes(Project& project, const std::string& fol
     }
     table.write(project.work() / kStrokeTable);
   }
+  std::set<std::size_t> hidden;
+  const bool has_fields = !project.settings().recipe().channel_files.empty();
+  for (std::size_t i = 0; has_fields && i < rows.size(); ++i) {
+    const std::string& image = table.cell(*rows[i], "path");
+    if (image.empty() || !fs::exists(mask_of_strokes(project, image)) ||
+        bring_to_first_channel(project, table, *rows[i]))
+      continue;
+    hidden.insert(i);
+    notes.push_back("not applied: the strokes on " + image +
+                    ", because the first channel of its field has strokes too");
+  }
   const std::vector<std::string> measured = measured_images(project, folder);
   std::vector<std::string> painted;
   for (std::size_t i = 0; i < rows.size(); ++i) {
+    if (hidden.contains(i)) continue;
     const std::string& image = table.cell(*rows[i], "path");
     if (image.empty()) {
       if (fs::exists(waiting(i))) {

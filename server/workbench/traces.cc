@@ -17,9 +17,9 @@
 #include "libfrag/image/formats/bio_formats.h"
 #include "libfrag/image/formats/read.h"
 #include "libfrag/image/formats/several_files.h"
-#include "libfrag/ingest/cut/channel_files.h"
 #include "libfrag/labels/image_files.h"
 #include "libfrag/labels/image_table.h"
+#include "server/workbench/fields.h"
 #include "server/workbench/offered_folders.h"
 #include "server/workbench/surveyed.h"
 #include "server/workbench/uploads.h"
@@ -121,7 +121,7 @@ class FileLayout {
     const FileNames all = names_below(folder);
     FileNames found;
     for (const ChannelField& field :
-         find_channel_fields({all.begin(), all.end()}, settings_.recipe().channel_files).fields) {
+         fields_at_any_depth({all.begin(), all.end()}, settings_.recipe().channel_files)) {
       if (std::ranges::any_of(field.files, [&](const auto& name) { return names.contains(name); }))
         found.insert(field.files.begin(), field.files.end());
     }

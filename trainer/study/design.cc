@@ -358,6 +358,7 @@ Study design_study(StudyOptions options) {
     study.factors.push_back({title});
   for (const std::string& name : specimens) exclude_specimen(images, normal_form(name), study);
   drop_excluded_copies(images, study.options);
+  study.without_specimen = static_cast<std::size_t>(std::ranges::count(images, "", &StudyImage::specimen));
   drop_repeated(images);
   sort_into_conditions(study, std::move(images));
   if (study.pixel_sizes().empty())

@@ -81,7 +81,7 @@ class StudyMethods {
   void describe_images() {
     const std::string unit = study_.model().unit == "group" ? "group" : "image";
     std::vector<std::string> parts;
-    ImageTally all;
+    ImageTally all{.left_out = study_.without_specimen};
     for (const Condition& one : study_.conditions) {
       const auto specimens =
           std::ranges::count_if(one.specimens, [](const Specimen& own) { return own.images > 0; });

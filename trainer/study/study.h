@@ -157,6 +157,7 @@ struct Study {
   bool mixes_fields = false;            // the measured areas of these differ by over a tenth
   bool is_tested = false;               // its model, on held-out labels of two classes or more
   std::optional<std::size_t> within{};  // the only factor whose levels share their specimens
+  std::size_t without_specimen = 0;  // images that are left out, and in no condition
 
   const MeasuredResult& model() const { return results.front(); }
   bool has_maps() const { return model().has_maps(); }

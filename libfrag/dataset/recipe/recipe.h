@@ -41,6 +41,7 @@ enum class Contrast {
   equalise,  // the histogram of a source becomes flat
   // equalisation in tiles with limited contrast (OpenCV's CLAHE, clip limit 2, 8x8 tiles)
   clahe,
+  limited,  // as stretch, but the range is at least 20 times the noise
 };
 // Which links to folders are followed: those directly in the image folder, or all.
 enum class FolderLinks { top, all };

@@ -30,7 +30,8 @@ constexpr EnumName<Channels> kChannels[] = {
 constexpr EnumName<Contrast> kContrasts[] = {{Contrast::none, "none"},
                                              {Contrast::stretch, "stretch"},
                                              {Contrast::equalise, "equalise"},
-                                             {Contrast::clahe, "clahe"}};
+                                             {Contrast::clahe, "clahe"},
+                                             {Contrast::limited, "limited"}};
 constexpr EnumName<FolderLinks> kLinks[] = {{FolderLinks::top, "top"}, {FolderLinks::all, "all"}};
 constexpr EnumName<ManyDyes> kDyes[] = {{ManyDyes::keep, "keep"}, {ManyDyes::blend, "blend"}};
 constexpr EnumName<FieldOfView> kFields[] = {{FieldOfView::all, "all"},
@@ -384,8 +385,8 @@ constexpr RecipeKey kKeys[] = {
     key<&Recipe::bits>("bits",
                        "Bits per sample: 8, or 16 to keep 16 bits of grey sources and of channels "
                        "given by number"),
-    key<&Recipe::contrast>("contrast",
-                           "Contrast correction per source: none, stretch, equalise or clahe"),
+    key<&Recipe::contrast>(
+        "contrast", "Contrast correction per source: none, stretch, limited, equalise or clahe"),
     key<&Recipe::min_detail>("min_detail",
                              "Leave out fragments with a lower standard deviation, in grey levels"),
     key<&Recipe::min_foreground>("min_foreground",

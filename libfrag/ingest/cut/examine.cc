@@ -55,26 +55,43 @@ std::int64_t count_white(const Image& band) {
 // Finds the grey levels that become black and white, of all channels or of each picked one.
 class StretchFinder {
  public:
-  explicit StretchFinder(std::size_t picked) : separate_(picked > 1 ? picked : 0) {}
+  explicit StretchFinder(const Recipe& recipe)
+      : separate_(recipe.picked.size() > 1 ? recipe.picked.size() : 0),
+        is_limited_(recipe.contrast == Contrast::limited) {}
 
   void add(const Image& band) {
-    if (histograms_.empty())
-      histograms_.assign(std::max<std::size_t>(1, separate_), Histogram(band.bits()));
-    if (separate_ == 0) histograms_.front().add(band);
-    for (std::size_t i = 0; i < separate_; ++i)
-      histograms_[i].add(channel_of(band, static_cast<int>(i)));
+    if (levels_.empty()) {
+      levels_.assign(std::max<std::size_t>(1, separate_), Histogram(band.bits()));
+      steps_ = levels_;
+      white_ = (1 << band.bits()) - 1;
+    }
+    if (separate_ == 0) add_to(0, band);
+    for (std::size_t i = 0; i < separate_; ++i) add_to(i, channel_of(band, static_cast<int>(i)));
   }
 
   std::vector<Stretch> finish() const {
+    constexpr int kLeastRange = 20;  // times the noise
     std::vector<Stretch> stretch;
-    for (const Histogram& histogram : histograms_)
-      stretch.push_back({histogram.percentile(kStretchLow), histogram.percentile(kStretchHigh)});
+    for (std::size_t i = 0; i < levels_.size(); ++i) {
+      Stretch& own = stretch.emplace_back(
+          Stretch{levels_[i].percentile(kStretchLow), levels_[i].percentile(kStretchHigh)});
+      if (!is_limited_) continue;
+      const int least = own.low + kLeastRange * steps_[i].percentile(500'000) + kLeastRange / 2;
+      own.high = std::max(own.high, static_cast<std::uint16_t>(std::min(least, white_)));
+    }
     return stretch;
   }
 
  private:
+  void add_to(std::size_t i, const Image& band) {
+    levels_[i].add(band);
+    if (is_limited_ && band.width() > 1) steps_[i].add(steps_in_rows(band));
+  }
+
   std::size_t separate_;
-  std::vector<Histogram> histograms_;
+  bool is_limited_;
+  int white_ = 0;
+  std::vector<Histogram> levels_, steps_;
 };
 
 class FileExaminer {
@@ -280,8 +297,8 @@ class FileExaminer {
     const Recipe& recipe = settings_.recipe;
     const SourcePixels plain(*file_, row, recipe, settings_.whole_bytes);
     Image whole = plain.by_region() ? Image() : plain.uncorrected();
-    if (recipe.contrast == Contrast::stretch) {
-      StretchFinder finder(recipe.picked.size());
+    if (recipe.contrast == Contrast::stretch || recipe.contrast == Contrast::limited) {
+      StretchFinder finder(recipe);
       if (whole.empty()) {
         plain.for_each_uncorrected_band(
             [&finder](std::int64_t, const Image& band) { finder.add(band); });

@@ -44,7 +44,8 @@ std::vector<SourcePair> EarlierGroups::pairs_in(const Catalog& catalog,
   if (of_pixels_.empty()) return {};
   std::vector<PlacedFile> files;
   for (const Source& row : catalog.sources()) {
-    PlacedFile file{file_of_source(row.name), catalog.classes().at(row.class_number), std::nullopt};
+    const bool has_class = row.class_number != kNoClass;  // not with a mask
+    PlacedFile file{file_of_source(row.name), has_class ? catalog.classes().at(row.class_number) : "", std::nullopt};
     const auto [first, last] = of_pixels_.equal_range(row.pixels);
     for (auto at = first; at != last && (!file.group || file.has_moved); ++at) {
       file.group = at->second.group;

@@ -141,7 +141,9 @@ function entries_of_labels() {
 }
 
 // QuPath, Fiji and ilastik run only maps.
-function obstacle_to(form, { unit, views }) {
+function obstacle_to(form, { unit, views, settings: { per, recipe } }) {
+  if (unit === "pixel" && per === "object" && recipe.contrast !== "none")
+    return "Other programs cannot repeat its contrast. Take the outlines of a result instead.";
   if (form === "portable") return unit === "group" && "A model of patients is not one graph.";
   if (form === "qupath" && unit === "object") return "Take the outlines of a result instead.";
   if (!views || views.of_tiles) return false;

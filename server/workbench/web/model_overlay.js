@@ -10,13 +10,13 @@ import { train } from "./model_actions.js";
 import { has_new_strokes } from "./own_labels.js";
 import { attempt, name_of_model, on, project, task_of_model } from "./project.js";
 import { with_notices } from "./records.js";
-import { options_to_count } from "./result_options.js";
+import { options_to_count, scale_for } from "./result_options.js";
 import { beside_map } from "./verdict.js";
 import { say_in_viewer } from "./viewer.js";
 import { place } from "./views.js";
 
-const REACH = 1024, // of the part of a slide, in the model's pixels
-  GRID = 512;
+const DECISIVE = ["model", "objects", "least_area", "pixel_size", "default_pixel_size"];
+const GRID = 512; // a smaller move on a slide needs no new map
 
 function suitable_model() {
   const { model } = project;
@@ -24,25 +24,14 @@ function suitable_model() {
   return task && task !== "classify" && [task, "use"].includes(place.task) ? model : null;
 }
 
-// It moves in steps, so that a small move of the view needs no new map.
-function box_around(focus, { width, height, micrometres_per_pixel: stated }) {
-  const { pixel_size, micrometres_per_pixel: chosen } = project.settings.recipe;
-  const factor = Math.max(1, chosen / (pixel_size || stated) || 1);
-  const [x, y] = (focus ?? [width / 2, height / 2]).map((at) =>
-    Math.max(0, Math.round(Math.round(at / GRID / factor) * GRID * factor - REACH * factor)),
-  );
-  const edge = Math.round(2 * REACH * factor);
-  return [x, y, Math.min(edge, width - x), Math.min(edge, height - y)];
-}
-
-function kept_outlines({ model, objects, least_area }, item) {
+function kept_outlines(json, item) {
   const { result } = project;
   const is_same = (one) => one.file === item.file && `${one.upload}` === `${item.upload}`;
   const suits =
-    result?.model === model &&
+    result &&
     !(result.regions || result.reading) &&
     result.folder === item.folder &&
-    [result.objects, result.least_area].join() === [objects, least_area].join();
+    DECISIVE.every((key) => (result[key] || 0) === (json[key] || 0));
   return suits ? result.items.find(is_same)?.outlines : undefined;
 }
 
@@ -50,16 +39,16 @@ function kept_outlines({ model, objects, least_area }, item) {
 // `changed` is called when the person chooses another overlay. Returns is_chosen(), and update(),
 // which takes the image as viewer.js shows it, with `focus` and `is_slide`, and returns the former.
 export function model_overlay(show, changed) {
-  let wanted = null; // the `key` and `json` of the question, the image's `info`, and any `box`
+  let wanted = null; // the `key` and `json` of the question, and the image's `info`
   const is_chosen = () => Boolean(suitable_model()) && $("overlay").value === "model";
-  const take = (outlines, key) =>
+  const take = ({ outlines, box }, key) =>
     key === wanted?.key &&
-    show(found_layer(regions_in(outlines, wanted.info), project.model.colour_of), wanted.box);
+    show(found_layer(regions_in(outlines, wanted.info), project.model.colour_of), box);
   const ask = assistant({
     path: "v1/outlines",
     status: $("paint-status"),
     question: () => wanted?.json,
-    take: ({ outlines }, json) => take(outlines, JSON.stringify(json)),
+    take: (answer, json) => take(answer, JSON.stringify(json)),
   });
 
   function show_panel(model) {
@@ -73,17 +62,12 @@ export function model_overlay(show, changed) {
 
   function question_for(model, { item, info, focus, is_slide }) {
     const json = { model: model.number, image: item.file, ...place_of(item) };
-    json.pixel_size = project.settings.recipe.pixel_size;
+    Object.assign(json, scale_for({ folder: item.folder, pixel_size: 0 }));
     if (model.unit === "pixel" && task_of_model(model) === "count")
       Object.assign(json, options_to_count());
     const kept = kept_outlines(json, item);
-    const box = is_slide && !kept ? box_around(focus, info) : null;
-    if (box) {
-      const [x, y] = [box[0] - info.origin[0], box[1] - info.origin[1]];
-      const [right, bottom] = [x + box[2], y + box[3]];
-      json.regions = { [item.file]: [[[x, y], [right, y], [right, bottom], [x, bottom]]] };
-    }
-    return { key: JSON.stringify(json), json, info, box, kept };
+    if (is_slide && !kept) json.at = focus?.map((at) => GRID * Math.round(at / GRID));
+    return { key: JSON.stringify(json), json, info, kept };
   }
 
   function update(shown) {
@@ -92,9 +76,9 @@ export function model_overlay(show, changed) {
     show_panel(model);
     wanted = shown && is_chosen() ? question_for(model, shown) : null;
     if (wanted && wanted.key !== before?.key) {
-      const { kept, key, box } = wanted;
-      show(null, box);
-      if (kept) get_json(kept).then((outlines) => take(outlines, key), say_in_viewer);
+      const { kept, key } = wanted;
+      show(null, null);
+      if (kept) get_json(kept).then((outlines) => take({ outlines }, key), say_in_viewer);
       else ask();
     }
     return is_chosen();

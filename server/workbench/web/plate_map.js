@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The wells in the names of images, and the plate map on which a person gives each its dose. A
-// plate has the `expression` that finds a well, and for each of FACTORS the levels by well.
+// plate has the levels by well for each of FACTORS.
 import { $, get_json, make } from "./asking.js";
 import { project } from "./project.js";
 import { option, refill } from "./words.js";

@@ -3,7 +3,7 @@
 // The specimen and the condition of each image of a study: where they can be, and what follows.
 // `from` has the choices for "specimen", "condition" and any "second" factor, each with an
 // `expression` or a `column`, and for the `rows` of a table the column of the `image` or of the
-// `specimen`. If the condition is `on_plate`, only the `plate` counts (plate_map.js).
+// `specimen`. If the condition has an expression for `wells`, only the `plate` counts.
 import { $, make } from "./asking.js";
 import { in_name, pattern_of } from "./label_choices.js";
 import { WELLS, factors_of_plate, levels_of_well, table_of_plate } from "./plate_map.js";
@@ -45,16 +45,33 @@ function choices_in_names(images) {
   });
 }
 
-// The expression that finds a well in the name of each image, if there are several wells.
-export const well_expression = (images) =>
-  WELLS.find((expression) => {
-    const wells = values_by(expression, images.filter((one) => !one.left_out));
-    return wells.every(Boolean) && new Set(wells).size > 1;
+// Pairs of a text and a choice, for each part of the names that may be the well.
+export function plate_choices(images) {
+  const seen = new Set(),
+    measured = images.filter((one) => !one.left_out);
+  return WELLS.flatMap((first) => [first, `^.*${first}`]).flatMap((expression) => {
+    const wells = values_by(expression, measured);
+    if (!wells.every(Boolean) || new Set(wells).size < 2 || seen.has(wells.join())) return [];
+    seen.add(wells.join());
+    return [[`A plate map of the wells ${some_of(new Set(wells))}`, { wells: expression }]];
   });
+}
 
-export const plate_in = (from) => (from.condition?.on_plate ? from.plate : undefined);
+export const plate_in = (from) => (from.condition?.wells ? from.plate : undefined);
 export const wells_in = (from, images) =>
-  plate_in(from) ? [...new Set(values_by(from.plate.expression, images))].filter(Boolean) : [];
+  plate_in(from) ? [...new Set(values_by(from.condition.wells, images))].filter(Boolean) : [];
+
+// Whether a well has images whose names begin differently, in a way that is no running number.
+export function has_several_plates({ condition }, images) {
+  const found = values_by(condition.wells, images).map((well, i) => {
+    const { image, result } = images[i];
+    return { well, start: `${result.name}/${image.split(well)[0]}` };
+  });
+  const wells_by_start = [...sorted_into(found, ({ start }) => start).values()]
+    .map((own) => [...new Set(own.map(({ well }) => well))])
+    .filter((wells) => wells.length > 1);
+  return new Set(wells_by_start.flat()).size < wells_by_start.flat().length;
+}
 
 // Only two levels of folders that both vary suggest an answer, and wells if it `has_objects`.
 export function usual_design(images, has_objects) {
@@ -62,8 +79,8 @@ export function usual_design(images, has_objects) {
   const varies = ({ expression }) => new Set(values_by(expression, images)).size > 1;
   const is_sorted = images.every(({ image }) => image.split("/").length > 2);
   if (is_sorted && varies(specimen) && varies(condition)) return { specimen, condition };
-  const expression = has_objects && well_expression(images);
-  return expression ? { condition: { on_plate: true }, plate: { expression } } : {};
+  const plates = has_objects ? plate_choices(images).map(([, one]) => ({ condition: one })) : [];
+  return plates.length === 1 && !has_several_plates(plates[0], images) ? plates[0] : {};
 }
 
 export function design_by_table(titles, from) {
@@ -105,7 +122,7 @@ export function options_of_design({ from, table }, images = []) {
   if (plate_in(from)) {
     const plate = table_of_plate(from.plate, wells_in(from, images));
     const columns = `image=,specimen=Well,condition=${only.column ?? ""}`;
-    return { ...options, specimen: from.plate.expression, plate, columns };
+    return { ...options, specimen: from.condition.wells, plate, columns };
   }
   if (!uses_table(from)) return options;
   const { image = "", specimen = from.specimen?.column ?? "" } = from.rows ?? {};
@@ -116,7 +133,7 @@ export function options_of_design({ from, table }, images = []) {
 // The images with their `specimen` and `condition`, which are undefined if they are not found.
 export function preview(from, images) {
   if (plate_in(from))
-    return values_by(from.plate.expression, images).map((specimen, i) => {
+    return values_by(from.condition.wells, images).map((specimen, i) => {
       const own = levels_of_well(from.plate, specimen);
       return { ...images[i], specimen, condition: own.every(Boolean) ? own.join("/") : "" };
     });
@@ -141,6 +158,7 @@ export function lack_of_design(from, images) {
   );
   if (plate_in(from) && lost?.specimen)
     return `Fill in the well ${lost.specimen} on the plate map, or remove its tick below.`;
+  if (!from.condition && plate_choices(images).length) return "Choose where the condition is named.";
   const open = !plate_in(from) && ROLES.find((role) => !from[role]);
   if (open) return `Choose where the ${open} is named.`;
   if (!plate_in(from) && uses_table(from) && (!from.rows || (from.rows.specimen && from.specimen.column)))
@@ -165,9 +183,8 @@ export function show_choices({ from, table }, images) {
   const both = [...choices_in_names(images), ...columns("Column", "column")];
   const each = ["Each file is a specimen", { expression: "^(.*?)(?:#[#0-9,]*)?$" }];
   fill_choices("specimen", from.specimen, [...both, each]);
-  const of_plate = well_expression(images) ? [["A plate map", { on_plate: true }]] : [];
   const only = ["There is only one condition", {}];
-  fill_choices("condition", from.condition, [...of_plate, ...both, only]);
+  fill_choices("condition", from.condition, [...plate_choices(images), ...both, only]);
   fill_choices("second", from.second ?? {}, [["There is none", {}], ...both]);
   fill_choices("rows", from.rows, [
     ...columns("Images, named in", "image"),

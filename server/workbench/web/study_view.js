@@ -25,15 +25,16 @@ import { has_old_scale } from "./result_options.js";
 import {
   design_by_table,
   has_columns,
+  has_several_plates,
   lack_of_design,
   options_of_design,
+  plate_choices,
   plate_in,
   preview,
   show_assignment,
   show_choices,
   titles_of_factors,
   usual_design,
-  well_expression,
   wells_in,
 } from "./study_design.js";
 import { file_of_study, files_of_study, show_output } from "./study_output.js";
@@ -88,8 +89,13 @@ function options_of_objects() {
   const above = positive && [`${positive.column}=${positive.above}`];
   const median = columns.filter((one) => are_means(one) || one === positive?.column);
   const usual = ["count", above && "above", median.length ? "median" : "d50"].filter(Boolean);
-  const report = draft.report?.map((one) => (one.startsWith("above_") ? above && "above" : one));
-  return { above, median, report: report?.filter(Boolean) ?? usual };
+  // A tick follows the threshold if that has changed.
+  const is_gone = (one) =>
+    one.startsWith("median_") && !median.some((column) => one.startsWith(`median_${column}:`));
+  const ticked = (draft.report ?? [])
+    .map((one) => (/^above(_|$)/.test(one) ? above && "above" : one))
+    .filter((one) => one && !is_gone(one));
+  return { above, median, report: ticked.length ? ticked : usual };
 }
 
 const is_current = (study = stored()) =>
@@ -251,11 +257,13 @@ function show_comparison(assigned) {
     field[field.type === "checkbox" ? "checked" : "value"] = draft[field.dataset.study] ?? "";
 }
 
-// Each dose with each other one would be many comparisons.
 function touch_plate() {
-  forget_conditions();
   const assigned = preview(draft.from, images);
-  if (assigned.some((one) => one.condition === "0")) draft.reference = "0";
+  const conditions = new Set(assigned.map((one) => one.condition));
+  const known = found ? conditions_found().map(([original]) => original) : [draft.reference];
+  if (known.some((one) => one && !conditions.has(one))) forget_conditions();
+  // Each dose with each other one would be many comparisons.
+  if (!found && conditions.has("0")) draft.reference ??= "0";
   show_assignment(assigned, touch);
   show_comparison(assigned);
   touch();
@@ -289,6 +297,7 @@ function show() {
   show_choices(draft, images);
   const offered = tables.concat(draft.table ?? []);
   show_plate(plate_in(draft.from), wells_in(draft.from, images), offered, change, touch_plate);
+  $("study-plates").hidden = !plate_in(draft.from) || !has_several_plates(draft.from, images);
   show_assignment(assigned, touch);
   show_comparison(assigned);
   if (found) {
@@ -332,7 +341,7 @@ async function load() {
   if (!draft.leave_out?.length && records.some((one) => one.leave_out.length < out.length))
     draft.leave_out = out;
   if (!Object.keys(draft.from).length) draft.from = usual_design(images, columns.length > 0);
-  if (draft.from.condition?.on_plate) draft.from.plate ??= { expression: well_expression(images) };
+  if (draft.from.condition?.wells) draft.from.plate ??= {};
   if (plate_in(draft.from)) tables = await tables_for_plate();
   if (turn !== loads) return;
   show();
@@ -343,6 +352,7 @@ function choose_study(number) {
   const study = project.studies.find((one) => one.number === number);
   const model = project.results.at(-1)?.model;
   draft = { model, results: [], from: {}, ...structuredClone(study), study: study?.number };
+  if (!draft.report?.some((one) => one.includes(":"))) delete draft.report; // no tick has made it
   found = null;
   remember("study", study?.number ?? 0);
   if (!study) project.results.filter(fits).forEach(join);
@@ -397,8 +407,9 @@ async function take_table(files) {
   const [{ name }] = files;
   const { upload: number } = await upload(files);
   const titles = await get_json(`v1/uploads/${number}/columns?${new URLSearchParams({ name })}`);
-  if (names_wells(titles) && well_expression(images) && !design_by_table(titles, {}).rows) {
-    draft.from.condition = { on_plate: true };
+  const [choice, ...others] = plate_choices(images);
+  if (names_wells(titles) && choice && !design_by_table(titles, {}).rows) {
+    if (!plate_in(draft.from)) draft.from.condition = others.length ? undefined : choice[1];
   } else if (!is_same(titles, draft.table?.titles)) {
     draft.from = design_by_table(titles, draft.from);
     forget_conditions();

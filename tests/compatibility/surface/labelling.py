@@ -120,6 +120,7 @@ def sort(seen):
 def paint(seen):
     line = f"fragtrain paint IMAGES=kit/bench -o painting --labels {STROKES} --threads 1"
     seen.run(f"{line} --from-scratch --show 2.png --at 5,5 --json")
+    seen.run(f"{line} --from-scratch --show 2.png --background 1 --least-area 5 --json")
     serve(seen, f"{line} --from kit/encoder", ["2.png\t5,5", "absent.png"])
 
 

@@ -46,7 +46,7 @@ def nuclei(seed):
 
 
 def write_plate():
-    """Row C is dim. Returns the mask and the number of positive nuclei of each well."""
+    """Row C is dim, and D01 empty. Returns the mask and the positive nuclei of each other well."""
     Path("plate").mkdir()
     wells = {}
     for seed, (row, column) in enumerate((row, column) for row in "ABC" for column in DOSES):
@@ -58,8 +58,11 @@ def write_plate():
         tifffile.imwrite(f"plate/p_{row}{column}_DAPI.tif", gain * image.astype(np.uint16))
         tifffile.imwrite(f"plate/p_{row}{column}_GFP.tif", marker + np.uint16(seed))
         wells[row + column] = mask, len(positive)
+    for name in "DAPI", "GFP":
+        noise = np.random.default_rng(len(name)).normal(60, 8, (160, 160))
+        tifffile.imwrite(f"plate/p_D01_{name}.tif", noise.astype(np.uint16))
     lines = [f"{row},{int(column)},{DOSES[column][0]}\n" for row in "ABC" for column in DOSES]
-    Path("plate/layout.csv").write_text("Row,Column,nM\n" + "".join(lines))
+    Path("plate/layout.csv").write_text("Row,Column,nM\nD,1,100\n" + "".join(lines))
     return wells
 
 
@@ -93,9 +96,10 @@ def check_study(page, work, wells):
             "--objects", "objects.csv", "--result", "result")  # fmt: skip
     assert rows_of("objects.csv") == rows_of(work / "results/1/objects.csv")
     program("fragtrain", "study", "result", "-o", "study", "--above", "ratio_GFP=2", "-q",
-            "--specimen", "_([A-C]0.)_", "--condition", "_[A-C](0.)_")  # fmt: skip
+            "--specimen", "_([A-C]0.)_", "--condition", "_[A-C](0.)_",
+            "--exclude", "p_D01_DAPI.tif")  # fmt: skip
     typed = counting.shares_by_dose(json.loads(Path("study/study.json").read_text()))
-    assert list(typed.values()) == list(counting.shares_by_dose(study).values())
+    assert list(typed.values()) == list(counting.shares_by_dose(study).values())[:2]
 
     # A field of the map makes the figures outdated, and a well without a dose must be left out.
     counting.type_into(page, "[aria-label='Dose of C2']", " ")
@@ -105,6 +109,34 @@ def check_study(page, work, wells):
     page.click("[aria-label='Use the specimen C02']")
     page.go_on("Evaluate")
     page.wait_for("#study-output:not([hidden]) #study-methods", "1 image was left out")
+
+
+def check_study_follows_threshold(page):
+    page.click("#classify-tab")
+    page.click("#set-threshold")
+    page.click("#no-threshold")
+    page.wait_for("#positive-text", "set a threshold")
+    page.click("#study-tab")
+    page.go_on("Evaluate")
+    page.wait_for("#study-output:not([hidden]) #study-methods", "count per image")
+    assert "above" not in page.text("#study-methods")
+
+
+def check_strokes_before_joining():
+    Path("early").mkdir()
+    for name in "A_w1", "A_w2", "B_w1", "B_w2", "C_w1":
+        cv2.imwrite(f"early/{name}.png", discs(sum(name.encode()) + ord(name[0]))[0])
+    with workbench("early") as bench:
+        bench.ask("/v1/classes", {"of": "pixels", "to": "cell"})
+        for name in "A_w1", "A_w2", "B_w2":
+            stroke = {"class": "cell", "radius": 2, "points": [[9, 9]]}
+            settings = bench.ask("/v1/strokes", stroke | {"image": f"{name}.png"})["settings"]
+        marks = bench.ask("/v1/images")["join"]["marks"]
+        bench.ask("/v1/settings", settings | {"recipe": {"channel_files": marks}})
+        paint = bench.ask("/v1/labels")["paint"]
+        assert paint["painted"] == ["A_w1.png", "B_w1.png"] and "A_w2.png" in paint["notes"][0]
+        (lacking,) = bench.ask("/v1/images")["left_out"]
+        assert lacking["name"] == "C_w1.png" and "no file for channel 1" in lacking["reason"]
 
 
 def check_correcting(page, wells):
@@ -132,8 +164,9 @@ def plate(lab, chromium):
     wells = write_plate()
     page, own = open_project(chromium, lab.invite("anna"), "Plate")
     work = own.folder() / "work"
-    page.drop("#adding", sorted(Path("plate").iterdir()))
-    page.wait_for("#start-title", "12 images")
+    shutil.copytree("plate", "day_DAPI_GFP")  # the marks count only below the folder of the images
+    page.drop("#adding", ["day_DAPI_GFP"])
+    page.wait_for("#start-title", "14 images")
     counting.join_and_choose(page, 2)
     page.go_on("Open an image")
     for well in "A01", "A02", "B01":
@@ -146,16 +179,18 @@ def plate(lab, chromium):
     counts = {row["image"]: row["count_object"] for row in rows_of(page.export("table"))}
     for well, (mask, _) in wells.items():
         assert abs(int(counts[f"p_{well}_DAPI.tif"]) - len(np.unique(mask)) + 1) <= 2, counts
+    assert counts["p_D01_DAPI.tif"] == "0", counts
     counting.set_threshold(page, "GFP: object divided", 2)
     page.screenshots("objects")
     check_outlines(page)
     counting.evaluate(page, "nM")
     page.screenshots("plate")
     check_study(page, work, wells)
+    check_study_follows_threshold(page)
     check_correcting(page, wells)
     page.close()
 
-    assert own.ask("/v1/withdrawal", {"files": ["p_B02_GFP.tif"]})["files"] == 2
+    assert own.ask("/v1/withdrawal", {"files": ["day_DAPI_GFP/p_B02_GFP.tif"]})["files"] == 2
     files = [file for file in own.folder().rglob("*") if file.is_file()]
     assert not [file for file in files if b"p_B02_" in file.name.encode() + file.read_bytes()]
     assert own.request("GET", "/v1/results/1/objects")[0] == 404
@@ -201,6 +236,7 @@ def check_file(bench, name, looks, count):
 
 
 def channels(chromium):
+    check_strokes_before_joining()
     made = []
     for kind, count, depth in [
         ("imagej", 2, np.uint8),

@@ -198,8 +198,28 @@ def check_shape_and_study():
     assert counts["regions"] < 0.8 * truth and abs(counts["shape"] / truth - 1) < 0.1, counts
     assert verdicts["shape"] == {"untested"} != verdicts["learned"], verdicts
     assert "--separate" in run("fragtrain study shape regions -o study", status=3)
-    for line in "model wells --separate object", "mapper wells --separate cell":
+    run("fragtrain predict mapper wells --separate object --least-area 200 --result large "
+        "--objects large.csv")  # fmt: skip
+    areas = [[float(row["area_px2"]) for row in rows_of(f"{n}.csv")] for n in ("shape", "large")]
+    assert areas[0] != [area for area in areas[0] if area >= 200] == areas[1] != []
+    assert "--least-area" in run("fragtrain study shape large -o study", status=3)
+    run("fragtrain study large -o study --report count")
+    assert "below 200 pixels" in Path("study/methods.txt").read_text()
+    for line in "mapper wells --least-area 9", "model wells --separate object", "mapper wells --separate cell":
         assert "--separate" in run(f"fragtrain predict {line}", status=2)
+
+
+def check_second_cut():
+    """The specimens that the first survey has found are carried over, although no image has a
+    class."""
+    write_discs("twice", range(4))
+    for kind in "images", "masks":
+        shutil.copy(f"twice/{kind}/0.tif", f"twice/{kind}/9.tif")
+    for contrast in "none", "limited":
+        run(f"frag cut twice twice.frag --survey --force --split train --contrast {contrast} "
+            "--tile 32 --labels masks/{stem}.tif --values background=0,cell=1-")  # fmt: skip
+    rows = map(json.loads, Path("twice.frag/sources.jsonl").read_text().splitlines())
+    assert len({row.get("group", row["name"]) for row in rows}) == 4
 
 
 with tempfile.TemporaryDirectory() as work:
@@ -208,6 +228,7 @@ with tempfile.TemporaryDirectory() as work:
     write_discs("cells", range(9))
     write_discs("new", range(20, 23))
     check_labels()
+    check_second_cut()
     check_refusals()
     check_training()
     check_answers()

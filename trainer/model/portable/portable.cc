@@ -52,7 +52,7 @@ void require_portable_recipe(const Recipe& recipe, bool gives_map) {
   if (gives_map) return;
   const std::string by_hand =
       ", or prepare the fragments yourself for " + spelled("--to") + " onnx";
-  if (recipe.contrast == Contrast::clahe || recipe.contrast == Contrast::equalise)
+  if (recipe.contrast != Contrast::none && recipe.contrast != Contrast::stretch)
     refuse_graph(contrast, "train again with the contrast stretch or none" + by_hand);
   if (recipe.field == FieldOfView::round)
     refuse_graph("the search for a round field of view", "train again with a crop" + by_hand);

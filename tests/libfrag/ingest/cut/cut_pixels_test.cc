@@ -152,6 +152,28 @@ TEST_CASE("a cut measures a source with the same contrast as later reads") {
   CHECK(pixel_digest(folder.decode_source(0)) == pixel_digest(expected));
 }
 
+TEST_CASE("a limited contrast stretches objects, but not the noise of an empty field") {
+  const TempDir dir;
+  // Stripes of the levels 10 and 13, so that all neighbours differ by 3.
+  const auto field = [](std::uint8_t of_object) {
+    Image image(160, 120, 1);
+    for (std::int64_t y = 0; y < image.height(); ++y) {
+      for (std::int64_t x = 0; x < image.width(); ++x)
+        image.row(y)[x] = x < 20 && y < 20 ? of_object : static_cast<std::uint8_t>(10 + x % 2 * 3);
+    }
+    return image;
+  };
+  test::write_png(dir / "images/a/0.png", field(13));
+  test::write_png(dir / "images/a/1.png", field(200));
+  test::write_png(dir / "images/b/0.png", field(40));
+  test::write_png(dir / "images/b/1.png", field(90));
+  cut(with_recipe(dir, "contrast = 'limited'"));
+  const DatasetFolder folder(dir / "dataset");
+  std::vector<int> whites;
+  for (const Source& row : folder.catalog().sources()) whites.push_back(row.stretch.at(0).high);
+  CHECK(whites == std::vector{80, 200, 80, 90});
+}
+
 TEST_CASE("exactly the flat fragments are left out for too little detail") {
   const TempDir dir;
   write_pictures(dir);
