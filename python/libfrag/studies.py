@@ -63,6 +63,7 @@ def study(
     unweighted: bool = False,
     median: str | Sequence[str] = (),
     above: str | Sequence[str] | Mapping[str, float] = (),
+    positive_median: str | Sequence[str] = (),
     on_event: Listener | None = None,
 ) -> Study:
     """Compares specimens and conditions, and writes tables, plots and a report into `output`.
@@ -84,7 +85,7 @@ def study(
     repeated = {
         "exclude": exclude, "leave-out": leave_out, "factor": factor, "order": order,
         "rename": [f"{old}={new}" for old, new in (rename or {}).items()], "report": report,
-        "median": median, "above": above,
+        "median": median, "above": above, "positive-median": positive_median,
     }  # fmt: skip
     for option, names in repeated.items():
         words += [f"--{option}={name}" for name in ([names] if isinstance(names, str) else names)]

@@ -27,6 +27,22 @@ std::vector<ChannelField> whole_fields(const std::vector<std::string>& names,
   return fields;
 }
 
+// As in a_D.tif and a_F.tif, which may also be the parts of a specimen.
+std::vector<std::string> last_letters(const std::string& image,
+                                      const std::vector<std::string>& names) {
+  constexpr std::size_t kMost = 6;
+  static const RE2 kEnding(R"((.*)([-_ ][A-Za-z]\.)([^./]+))");
+  std::string start, own_start, mark, ending, own_ending;
+  std::vector<std::string> marks;
+  if (!RE2::FullMatch(image, kEnding, &own_start, &mark, &own_ending)) return {};
+  for (const std::string& name : names) {
+    if (RE2::FullMatch(name, kEnding, &start, &mark, &ending) && start == own_start &&
+        ending == own_ending)
+      marks.push_back(mark);
+  }
+  return marks.size() > 1 && marks.size() <= kMost ? marks : std::vector<std::string>();
+}
+
 FieldsByFile fields_in(const fs::path& folder, const Settings& settings) {
   const Recipe recipe = settings.recipe();
   FieldsByFile fields;
@@ -105,16 +121,21 @@ LabelledFile link_field(const fs::path& folder, const std::string& name, const S
 
 Json offer_to_join(const std::vector<std::string>& names) {
   constexpr std::uint64_t kTried = 8;
-  static const RE2 kRandomPart("[0-9A-F-]{36}");  // MetaMorph's, which differs in every file
-  for (const std::uint64_t i : scattered(names.size(), kTried)) {
-    std::vector<std::string> marks = marks_of_channels(names[i], names);
-    for (std::string& mark : marks) {
-      mark = literal_expression(mark);
-      RE2::Replace(&mark, kRandomPart, kRandomPart.pattern());
+  constexpr const char* kRandomPart = "[0-9A-F-]{36}";  // MetaMorph's, which differs in every file
+  for (const bool is_likely : {true, false}) {
+    for (const std::uint64_t i : scattered(names.size(), kTried)) {
+      std::vector marks = (is_likely ? marks_of_channels : last_letters)(names[i], names);
+      for (std::string& mark : marks) {
+        mark = literal_expression(mark);
+        RE2::Replace(&mark, std::string(kRandomPart) + "$", kRandomPart);
+      }
+      const std::vector<ChannelField> fields = whole_fields(names, marks);
+      if (fields.empty() || 2 * fields.size() * marks.size() < names.size()) continue;
+      return {{"marks", marks},
+              {"fields", fields.size()},
+              {"files", fields.front().files},
+              {"is_likely", is_likely}};
     }
-    const std::vector<ChannelField> fields = whole_fields(names, marks);
-    if (!fields.empty() && 2 * fields.size() * marks.size() >= names.size())
-      return {{"marks", marks}, {"fields", fields.size()}, {"files", fields.front().files}};
   }
   return {};
 }

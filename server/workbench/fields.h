@@ -27,7 +27,7 @@ LabelledFile link_field(const std::filesystem::path& folder, const std::string& 
                         const Settings& settings, const std::filesystem::path& to);
 
 // If most of these sorted names of images look like channels: their `marks` for `channel_files`,
-// how many `fields` these make, and the `files` of one. Otherwise null.
+// how many `fields` these make, the `files` of one, and whether that `is_likely`. Otherwise null.
 Json offer_to_join(const std::vector<std::string>& names);
 
 }  // namespace frag::workbench

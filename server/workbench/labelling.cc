@@ -134,6 +134,9 @@ Json Labelling::change_class(const Json& asked) {
   const auto from = json_get_or(asked, "from", std::string(), "class");
   const auto to = json_get<std::string>(asked, "to", "class");
   const auto lock = project_.lock();
+  if (own == kOwnPixels && project_.settings().per == "object" && is_background(from) &&
+      !is_background(to))
+    throw http::HttpError(409, "objects are found against this class, so it keeps its name");
   if (from.empty()) {
     ClassTable(project_).add(own, checked_class(to));
   } else if (to.empty()) {

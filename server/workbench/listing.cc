@@ -111,8 +111,7 @@ void explain_fields(const std::vector<std::string>& images, const std::vector<st
   std::map<std::string, std::string> reasons;
   for (const Json& one : left_out) reasons[one["name"]] = one["reason"];
   const ChannelFields found = find_channel_fields(images, marks);
-  for (const std::string& name : found.unmarked)
-    reasons[name] = "its name has none of the marks of the channels";
+  for (const std::string& name : found.unmarked) reasons[name] = kUnmarked;
   for (const ChannelField& field : found.fields) {
     for (const std::string& name : field.files) {
       if (!field.problem.empty()) reasons[name] = field.problem;

@@ -21,8 +21,8 @@ constexpr const char *kMetadata = "__metadata__", *kOurMetadata = "frag-workbenc
 constexpr const char* kOpened = "opened.json";
 constexpr std::size_t kLengthBytes = sizeof(std::uint64_t);  // before the header of safetensors
 
-// The name and colours in a file whose header has been read before; a stranger may have put
-// anything there.
+// The name, colours and way of counting in a file whose header has been read before; a stranger may
+// have put anything there.
 Json looks_in(const fs::path& file) {
   const Json header =
       parse_json(rounds::read_header(FileReader(file)).substr(kLengthBytes), file.string());
@@ -35,6 +35,9 @@ Json looks_in(const fs::path& file) {
   if (!stated.is_object()) return looks;
   if (const Json name = stated.value("name", Json()); name.is_string() && name != "")
     looks["name"] = one_line(name.get<std::string>(), 100);
+  if (const Json least = stated.value("least_area", Json());
+      least.is_number_unsigned() && least <= 1'000'000'000)
+    looks["settings"] = {{"per", "object"}, {"least_area", least}};
   const Json colours = stated.value("colours", Json());
   for (const auto& [name, colour] : colours.items()) {
     if (colour.is_number_unsigned()) looks["colours"][name] = colour;
@@ -64,9 +67,13 @@ std::string model_as_file(const Project& project, int number) {
   const FileReader file(folder / kModelFile);
   const std::string old = rounds::read_header(file);
   Json header = parse_json(old.substr(kLengthBytes), kModelFile);
-  header[kMetadata][kOurMetadata] =
-      Json{{"name", made.value("name", "")}, {"colours", made.value("colours", Json::object())}}
-          .dump();
+  Json ours{{"name", made.value("name", "")}, {"colours", made.value("colours", Json::object())}};
+  if (const Settings own = settings_of(made.value("settings", Json::object()), kMade);
+      own.per == "object") {
+    const int chosen = project.settings().least_area;
+    ours["least_area"] = chosen == 0 && made.contains("file") ? own.least_area : chosen;
+  }
+  header[kMetadata][kOurMetadata] = ours.dump();
   std::string text = header.dump();
   text.resize((text.size() + kLengthBytes - 1) / kLengthBytes * kLengthBytes, ' ');
   std::string length(kLengthBytes, '\0');

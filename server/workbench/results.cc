@@ -15,6 +15,7 @@
 #include "libfrag/base/programs.h"
 #include "libfrag/base/temporary_folder.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/image_places.h"
 #include "libfrag/http/message.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "libfrag/ingest/survey/folder_survey.h"
@@ -246,6 +247,7 @@ Json outlines_by_model(Project& project, Json asked) {
   }
   add_options_of_scope(asked, {}, words);
   run_child(project.on_device(std::move(words)), scratch.path());
+  forget_place(PlaceKind::maps, outlines);
   for (const fs::directory_entry& file : fs::directory_iterator(outlines)) {
     if (file.path().extension() == ".geojson") answer["outlines"] = read_json(file);
   }

@@ -70,17 +70,19 @@ ShownImage::ShownImage(const LabelledFile& entry, std::uint32_t page, const Reci
       taken_(recipe.picked),
       has_dyes_(!info_.names.empty()) {
   name_channels(!entry.channel_files.empty());
-  if (has_dyes_) {
+  const bool is_deep = info_.bits == 16;
+  if (has_dyes_ || is_deep) {
     for (const ShownChannel& one : channels_) options_.picked.push_back(one.number);
   }
   info_ = file_.info(page, options_.picked);
-  options_.bits = has_dyes_ || info_.channels == 1 ? 16 : 8;
+  options_.bits = has_dyes_ || is_deep ? 16 : 8;
   if (!info_.by_region) whole_ = file_.read(page_, options_);
-  if (has_dyes_ || (info_.channels == 1 && info_.bits == 16)) choose_levels();
+  if (has_dyes_ || is_deep) choose_levels();
 }
 
 void ShownImage::name_channels(bool is_joined) {
   constexpr std::size_t kLongestLabel = 60;
+  static const RE2 kNoLabel(R"(^$|^c:\d|\.[A-Za-z]\w{2,3}\b)");  // ImageJ's often name a file
   std::vector<std::string> names = names_of_channels(file_, page_);
   names.resize(std::min<std::size_t>(names.size(), UINT8_MAX + 1));
   std::vector<ChannelLook> looks(names.size());
@@ -91,8 +93,8 @@ void ShownImage::name_channels(bool is_joined) {
   const bool are_many = std::ssize(names) > kMostChannels && !taken_.empty();
   for (std::size_t i = 0; i < names.size() && std::ssize(channels_) < kMostChannels; ++i) {
     if (are_many && std::ranges::count(taken_, i) == 0) continue;
-    const std::string label =
-        one_line(looks[i].label.empty() ? names[i] : looks[i].label, kLongestLabel);
+    const std::string label = one_line(
+        RE2::PartialMatch(looks[i].label, kNoLabel) ? names[i] : looks[i].label, kLongestLabel);
     channels_.push_back({printable(names[i]), label,
                          looks[i].colour.value_or(usual_colour(label, channels_.size(), is_joined)),
                          static_cast<std::uint8_t>(i)});
@@ -107,7 +109,13 @@ void ShownImage::choose_levels() {
     histogram.add(channel_of(overview, i++));
     one.black = histogram.percentile(1'000);
     one.white = histogram.percentile(999'000);
-    if (one.white > one.black) continue;
+  }
+  // A photograph that fills its range keeps its colours.
+  const bool is_photograph =
+      !has_dyes_ && channels_.size() == 3 &&
+      std::ranges::max(channels_, {}, &ShownChannel::white).white > UINT16_MAX / 2;
+  for (ShownChannel& one : channels_) {
+    if (one.white > one.black && !is_photograph) continue;
     one.black = 0;
     one.white = overview.bits() == 8 ? UINT8_MAX : UINT16_MAX;
   }

@@ -74,7 +74,8 @@ Words command_of_study(const Project& project, const Json& asked, const Task& ta
   for (const char* key : {"points", "margin", "min_diameter"}) {
     if (json_get_or(asked, key, 0.0, "study") != 0) add(key, asked[key].dump());
   }
-  for (const char* key : {"leave_out", "factor", "order", "rename", "report", "median", "above"}) {
+  for (const char* key :
+       {"leave_out", "factor", "order", "rename", "report", "median", "above", "positive_median"}) {
     for (const std::string& value : json_get_or(asked, key, Words(), "study")) add(key, value);
   }
   for (const auto& [key, flag] : {std::pair{"paired", "--paired"},

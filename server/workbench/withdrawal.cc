@@ -33,6 +33,13 @@ void forget_features(const Marks& marks) {
   remove_tree(user_cache_folder());
 }
 
+// The record lists the names of the images of each folder of maps, also after that has left.
+void forget_deleted_maps() {
+  for (const ImagePlace& place : recorded_places(PlaceKind::maps)) {
+    if (!fs::exists(place.path)) forget_place(place.kind, place.path);
+  }
+}
+
 void delete_files(const fs::path& folder, const std::set<std::string>& names) {
   for (const std::string& name : names) {
     std::error_code has_others;
@@ -165,6 +172,7 @@ Json withdraw_files(Project& project, const NamedFiles& named, const Marks& mark
     remove_tree(work / name);
   remove_unfinished_results(project);
   forget_features(marks);
+  forget_deleted_maps();
   std::erase_if(ever.files, [&](const std::string& name) {  // another file has taken its place
     return !names.contains(name) && fs::exists(fs::symlink_status(project.root() / name));
   });

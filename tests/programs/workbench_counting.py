@@ -8,9 +8,12 @@ from workbench_page import element
 # The colours of the outlines that the viewer shows, each with the number of its pixels.
 COLOURS = """(() => {
     const canvas = document.querySelector('#slide canvas.objects');
-    const data = canvas?.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data;
+    if (!canvas) return [];
+    const copy = new OffscreenCanvas(canvas.width, canvas.height).getContext('2d');
+    copy.drawImage(canvas, 0, 0);
+    const { data } = copy.getImageData(0, 0, canvas.width, canvas.height);
     const counts = {};
-    for (const word of new Uint32Array(data?.buffer)) if (word) counts[word] = ~~counts[word] + 1;
+    for (const word of new Uint32Array(data.buffer)) if (word) counts[word] = ~~counts[word] + 1;
     return Object.values(counts).sort((one, other) => other - one);
 })()"""
 

@@ -138,7 +138,9 @@ def threshold(chromium, _):
         page.wait_for("#slide[data-loaded] canvas.objects")
         print(f"{page.text('#threshold-count')} They open in {time.monotonic() - began:.1f} s.")
         waits = [page.tab.value(MOVE_THRESHOLD % place) for place in random.random(20)]
-        print(f"from a threshold to colours: median {np.median(waits):.3f} s, most {max(waits):.3f}")
+        print(
+            f"from a threshold to colours: median {np.median(waits):.3f} s, most {max(waits):.3f}"
+        )
         assert len(page.tab.value(counting.COLOURS)) == 2
 
 

@@ -200,7 +200,9 @@ def mosaic(folder: Path) -> None:
 def draw_well(dna: np.ndarray, ours: np.ndarray, file: str) -> None:
     """The image, the outlines of the script, and ours."""
     seen = np.dstack([(dna / 255) ** 0.55] * 3)
-    panels = [segmentation.mark_boundaries(seen, one) for one in (without_specks(separated(dna)), ours)]
+    panels = [
+        segmentation.mark_boundaries(seen, one) for one in (without_specks(separated(dna)), ours)
+    ]
     Image.fromarray(np.uint8(255 * np.hstack([seen, *panels]))).save(file)
 
 

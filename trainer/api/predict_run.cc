@@ -15,6 +15,7 @@
 #include "trainer/api/checked_call.h"
 #include "trainer/data/settings/class_colours.h"
 #include "trainer/evaluation/verdict/verdict.h"
+#include "trainer/model/predict/open_pictures.h"
 #include "trainer/model/predict/prediction.h"
 #include "trainer/model/predict/read_ahead.h"
 #include "trainer/nn/compute.h"
@@ -133,7 +134,9 @@ Predictions PredictRun::run() {
   has_regions_ = reader.has_regions();
   measured_.ignored = reader.ignored();
   for (const auto& [name, reason] : measured_.ignored)
-    remarks_.add(name, {"ignored: " + reason, reason != kOfResult});
+    remarks_.add(name, {reason == kOfMask ? Notice("ignored_masks", "ignored: " + reason)
+                                          : Notice("ignored: " + reason),
+                        reason != kOfResult});
   Json more = Json::object();
   try {
     if (options_.part.empty()) {

@@ -114,6 +114,12 @@ void add_study(cli::Command& program) {
       .value_name("COLUMN")
       .one_value_each();
   command
+      .option("--positive-median", given->positive_median,
+              "Column whose median to compare among the objects above the threshold of --above; "
+              "may be repeated")
+      .value_name("COLUMN")
+      .one_value_each();
+  command
       .option("--above", given->above,
               "Compare the share of the objects above a threshold, as in ratio_ch1=1.3; may be "
               "repeated")

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "libfrag/base/text.h"
+#include "libfrag/image/channel_names.h"
 #include "libfrag/report/html.h"
 #include "trainer/data/input_match.h"
 #include "trainer/evaluation/verdict/map_measures.h"
@@ -114,16 +115,25 @@ class Methods {
     return "";
   }
 
+  std::string channels_in_words(const Recipe& recipe) const {
+    std::vector<std::string> names = card_.dyes;
+    for (const std::uint8_t number : recipe.picked) {
+      if (card_.dyes.empty() && number < recipe.channel_files.size())
+        names.push_back(name_of_mark(recipe.channel_files[number]));
+    }
+    const std::string list =
+        names.empty() ? channels_text(recipe) + " (counted from 0)" : join(names, ", ");
+    return recipe.picked.size() == 1 ? "the channel " + list + " was used"
+                                     : "the channels " + list + " were used";
+  }
+
   void describe_preparation() {
     if (!card_.recipe) return;
     const Recipe& recipe = *card_.recipe;
     std::vector<std::string> steps;
     if (recipe.crop != Crop())
       steps.push_back("margins were cropped (" + crop_text(recipe.crop) + " px)");
-    if (!recipe.picked.empty())
-      steps.push_back("the channels " +
-                      (card_.dyes.empty() ? channels_text(recipe) : join(card_.dyes, ", ")) +
-                      " were used");
+    if (!recipe.picked.empty()) steps.push_back(channels_in_words(recipe));
     if (recipe.micrometres_per_pixel > 0)
       steps.push_back("pixels were scaled to " + pixel_size_text(recipe.micrometres_per_pixel));
     if (recipe.contrast != Contrast::none)

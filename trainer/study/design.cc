@@ -212,6 +212,10 @@ void check_specimens(const Study& study) {
     if (measured < kGroupsForEstimate)
       scarce.push_back(in_quotes(condition.name) + " has " + format_count(measured));
   }
+  if (constexpr std::size_t kNamed = 3; scarce.size() > kNamed + 1) {
+    scarce[kNamed] = "and " + format_count(scarce.size() - kNamed) + " more have too few";
+    scarce.resize(kNamed + 1);
+  }
   if (!scarce.empty())
     tell_warning({"few_specimens",
                   "an interval needs three specimens, but the condition " + join(scarce, ", "),
@@ -358,7 +362,8 @@ Study design_study(StudyOptions options) {
     study.factors.push_back({title});
   for (const std::string& name : specimens) exclude_specimen(images, normal_form(name), study);
   drop_excluded_copies(images, study.options);
-  study.without_specimen = static_cast<std::size_t>(std::ranges::count(images, "", &StudyImage::specimen));
+  study.without_specimen =
+      static_cast<std::size_t>(std::ranges::count(images, "", &StudyImage::specimen));
   drop_repeated(images);
   sort_into_conditions(study, std::move(images));
   if (study.pixel_sizes().empty())

@@ -129,6 +129,7 @@ class StudyMeasuring {
         if (std::ranges::count(known, word) == 0) known.push_back(word);
       }
     }
+    if (!study_.options.positive_median.empty()) known.emplace_back("positive");  // none may be
     for (const std::string& word : study_.options.report) {
       if (std::ranges::count(known, word) == 0)
         throw Error(Errc::usage, spelled("--report") + ": " + is_none_of(word, known));
@@ -180,7 +181,8 @@ class StudyMeasuring {
       throw Error(Errc::usage, spelled("--median") + " and " + spelled("--above") +
                                    " need maps of pixels or objects, with square pixels whose size "
                                    "is known in all images or in none");
-    std::vector<ObjectQuestion> all = questions_about(columns_, options.median, options.above);
+    std::vector<ObjectQuestion> all =
+        questions_about(columns_, options.median, options.above, options.positive_median);
     for (const ObjectQuestion& one : all) {
       if (!columns_.mixes_bits() || !one.is_of_levels() || one.title.starts_with("ratio_"))
         continue;

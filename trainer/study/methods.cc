@@ -81,13 +81,15 @@ class StudyMethods {
   void describe_images() {
     const std::string unit = study_.model().unit == "group" ? "group" : "image";
     std::vector<std::string> parts;
+    const bool are_numbers = study_.factors.size() == 1 && study_.factors.front().is_numeric();
+    const std::string title = are_numbers ? study_.factors.front().title + " " : "";
     ImageTally all{.left_out = study_.without_specimen};
     for (const Condition& one : study_.conditions) {
       const auto specimens =
           std::ranges::count_if(one.specimens, [](const Specimen& own) { return own.images > 0; });
       parts.push_back(count_of(one.images, unit) + " of " +
                       count_of(static_cast<std::size_t>(specimens), "specimen") +
-                      (study_.conditions.size() > 1 ? " (" + one.name + ")" : ""));
+                      (study_.conditions.size() > 1 ? " (" + title + one.name + ")" : ""));
       all.left_out += one.left_out;
       all.unfamiliar += one.unfamiliar;
     }
@@ -174,7 +176,10 @@ class StudyMethods {
       return say("Regions are 8-connected pixels of one class, with " + least +
                  "; objects that touch were not separated.");
     if (separated.by == Separated::By::shape)
-      say("Objects of " + listed_in_words(separated.classes) +
+      say("Objects" +
+          (separated.classes.size() + 1 == study_.model().classes.size()
+               ? ""
+               : " of " + listed_in_words(separated.classes)) +
           " that touch were separated by a watershed on their smoothed distance from the other "
           "classes, and those below " +
           std::to_string(separated.least_area) + " pixels were dropped.");
@@ -193,7 +198,7 @@ class StudyMethods {
     if (std::ranges::any_of(measures_, [](const StudyMeasure* one) {
           return one->question && one->question->kind == ObjectQuestion::Kind::above;
         }))
-      say("A threshold was the same for all images.");
+      say("Each threshold was applied to all images alike.");
     if (reports(ObjectQuestion().key()))
       say("The count per image includes the objects at the edge.");
     if (of_levels.empty()) return;
@@ -204,7 +209,7 @@ class StudyMethods {
         "mean / ring, and no background was subtracted.");
     say("For each specimen, " + listed_in_words({of_levels.begin(), of_levels.end()}) +
         (of_levels.size() > 1 ? " were" : " was") +
-        " taken over all its regions, also those at the edge.");
+        " taken over its regions, including those at the edge.");
   }
 
   void describe_regions() {
@@ -251,7 +256,11 @@ class StudyMethods {
   void describe_gaps() {
     std::map<std::pair<std::string, std::size_t>, std::vector<std::string>> gaps;
     for (const StudyMeasure* one : measures_) {
-      if (one->lacking > 0) gaps[{name_of_class(*one), one->lacking}].push_back(one->words);
+      if (one->lacking > 0 && one->question && one->question->among) {
+        say("No object was above the threshold in " + count_of(one->lacking, "specimen") +
+            ", which did not count for the " + one->words + ".");
+      } else if (one->lacking > 0)
+        gaps[{name_of_class(*one), one->lacking}].push_back(one->words);
     }
     for (const auto& [gap, words] : gaps)
       say("For " + gap.first + ", " + format_count(gap.second) + " of " +

@@ -32,6 +32,7 @@ std::size_t column_named(const ObjectColumns& columns, const std::string& title,
 
 std::string ObjectQuestion::key() const {
   if (kind == Kind::count) return "count_per_image";
+  if (among) return "positive_median_" + title;
   return (kind == Kind::median ? "median_"
                                : "above_" + shortest_text(static_cast<float>(threshold)) + "_") +
          title;
@@ -39,6 +40,9 @@ std::string ObjectQuestion::key() const {
 
 std::string ObjectQuestion::words() const {
   if (kind == Kind::count) return "count per image";
+  if (among)
+    return "median of " + title + " among those with " + among->title + " above " +
+           shortest_text(static_cast<float>(among->threshold));
   return kind == Kind::median
              ? "median of " + title
              : "share with " + title + " above " + shortest_text(static_cast<float>(threshold));
@@ -46,7 +50,8 @@ std::string ObjectQuestion::words() const {
 
 std::vector<ObjectQuestion> questions_about(const ObjectColumns& columns,
                                             std::span<const std::string> medians,
-                                            std::span<const std::string> thresholds) {
+                                            std::span<const std::string> thresholds,
+                                            std::span<const std::string> of_positive) {
   std::vector<ObjectQuestion> all;
   const auto add = [&all](ObjectQuestion one) {
     if (std::ranges::count(all, one.key(), &ObjectQuestion::key) == 0)
@@ -64,11 +69,20 @@ std::vector<ObjectQuestion> questions_about(const ObjectColumns& columns,
     const std::string title(trimmed(std::string_view(text).substr(0, sign)));
     add({ObjectQuestion::Kind::above, column_named(columns, title, "--above"), title, *number});
   }
+  if (of_positive.empty()) return all;
+  if (thresholds.size() != 1)
+    throw Error(Errc::usage,
+                spelled("--positive-median") + " needs exactly one " + spelled("--above"));
+  const auto among = std::make_shared<const ObjectQuestion>(all.back());
+  for (const std::string& title : of_positive)
+    add({ObjectQuestion::Kind::median, column_named(columns, title, "--positive-median"), title, 0,
+         among});
   return all;
 }
 
 void ObjectAnswers::add(const ObjectQuestion& question, const ObjectColumns& columns,
                         std::span<const double> row, double weight) {
+  if (question.among && !(row[question.among->column] > question.among->threshold)) return;
   ++all_;
   if (question.kind == ObjectQuestion::Kind::count) return;
   if (question.is_of_levels()) {

@@ -4,6 +4,7 @@
 // and the share above a threshold (docs/reference/objects.md). Values and pure functions.
 #pragma once
 
+#include <memory>
 #include <span>
 #include <string>
 #include <vector>
@@ -18,16 +19,19 @@ struct ObjectQuestion {
   std::size_t column = 0;
   std::string title{};  // of that column
   double threshold = 0;
+  std::shared_ptr<const ObjectQuestion> among{};  // only the objects above its threshold count
 
   bool is_of_levels() const { return column >= ObjectColumns::kOfShape; }
   std::string key() const;
   std::string words() const;
 };
 
-// `medians` are columns, and `thresholds` are as "ratio_ch1=1.3". Errc::usage lists the columns.
+// `medians` are columns, and `thresholds` are as "ratio_ch1=1.3". The medians `of_positive` objects
+// need exactly one threshold. Errc::usage lists the columns.
 std::vector<ObjectQuestion> questions_about(const ObjectColumns& columns,
                                             std::span<const std::string> medians,
-                                            std::span<const std::string> thresholds);
+                                            std::span<const std::string> thresholds,
+                                            std::span<const std::string> of_positive = {});
 
 // What the objects of one class in any number of images say to one question.
 class ObjectAnswers {

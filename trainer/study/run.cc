@@ -37,7 +37,7 @@ void remove_outdated(const std::filesystem::path& folder, const Json& written) {
     const std::string name = file.filename();
     if (name.ends_with(".svg") &&
         (name.starts_with("plot-median_") || name.starts_with("plot-above_") ||
-         name == "plot-count_per_image.svg"))
+         name.starts_with("plot-positive_median_") || name == "plot-count_per_image.svg"))
       names.push_back(name);
   }
   for (const std::string& name : names) {

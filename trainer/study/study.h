@@ -23,7 +23,8 @@ struct StudyOptions {
   std::vector<std::string> results, names;
   std::filesystem::path folder, table;
   std::string specimen, condition, columns, reference, title, within, axis;
-  std::vector<std::string> leave_out, exclude, factors, order, rename, report, median, above;
+  std::vector<std::string> leave_out, exclude, factors, order, rename, report, median, above,
+      positive_median;
   bool paired = false, unweighted = false, show_images = false;
   double min_diameter = 0, margin = 2;
   std::size_t points = 0;
@@ -157,7 +158,7 @@ struct Study {
   bool mixes_fields = false;            // the measured areas of these differ by over a tenth
   bool is_tested = false;               // its model, on held-out labels of two classes or more
   std::optional<std::size_t> within{};  // the only factor whose levels share their specimens
-  std::size_t without_specimen = 0;  // images that are left out, and in no condition
+  std::size_t without_specimen = 0;     // images that are left out, and in no condition
 
   const MeasuredResult& model() const { return results.front(); }
   bool has_maps() const { return model().has_maps(); }

@@ -64,7 +64,7 @@ ChannelField field_of_files(const std::vector<std::vector<std::string>>& by_chan
   }
   if (!missing.empty()) {
     field.problem = "its field has no file for channel " + join(missing, ", ") +
-                    "; the paths of a field must be equal except for the marks of channel_files";
+                    "; the paths of a field must be equal except for the marks of the channels";
   }
   return field;
 }

@@ -26,7 +26,7 @@ struct ChannelFields {
   std::vector<std::string> thumbnails;  // they have the mark and the field of another file
 };
 
-inline constexpr const char* kUnmarked = "its path has none of the marks of channel_files";
+inline constexpr const char* kUnmarked = "its path has none of the marks of the channels";
 inline constexpr const char* kOfChannel = "it is the thumbnail of a channel";
 
 // `marks` are valid regular expressions. A match does not count if it ends within a number.

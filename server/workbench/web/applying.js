@@ -24,7 +24,8 @@ export async function measure_again(result, model, begun) {
   const leave_out = result.leave_out?.filter((one) => classes.includes(one));
   const same = { name, regions, reading, pixel_size, default_pixel_size, compute_all, tile };
   const task = { do: "classify", model: model.number, again: result.number, ...place_of(result) };
-  if (result.objects || task_of_model(model) === "count") Object.assign(same, options_to_count());
+  if (result.objects || task_of_model(model) === "count")
+    Object.assign(same, options_to_count(model));
   await start_task({ ...task, ...same, leave_out, shares: has_shares(model, same) }, begun);
 }
 

@@ -17,6 +17,15 @@ const set_marks = (marks) =>
     Object.assign(recipe, { channel_files: marks, channels: undefined });
   }).then(load_own);
 
+// Letters alone more often name the parts of a specimen, unless objects are counted.
+export function offer_to_join() {
+  const { join } = project.listing;
+  return join && (join.is_likely || place.task === "count") ? join : null;
+}
+
+export const unjoin_files = () => set_marks(undefined);
+export const lacks_page = () => first?.pages > 1 && project.settings.recipe.page === undefined;
+
 export const join_files = () => set_marks(project.listing.join.marks);
 
 // Whether a marker may influence which objects are found.
@@ -41,7 +50,7 @@ function card_of(channel, place_of_channel) {
 }
 
 function show_joining() {
-  const { join } = project.listing;
+  const join = offer_to_join();
   const marks = project.settings.recipe.channel_files;
   $("joining").hidden = !join;
   $("joined").hidden = !marks?.length;
@@ -70,7 +79,7 @@ async function show() {
 export function start_channel_choice() {
   $("join").onclick = join_files;
   $("keep-apart").onclick = () => set_marks([]);
-  $("unjoin").onclick = () => set_marks(undefined);
+  $("unjoin").onclick = unjoin_files;
   $("channel-cards").onchange = take_ticks;
   for (const what of ["images", "own", "view"]) on(what, show);
 }

@@ -20,9 +20,11 @@ export function dot_of({ colour }) {
 }
 
 // Fills the panel for an image, and returns a function that gives the brightness for its tiles. If
-// it is shown `as_model`, the channels that the model does not see are off at first, so that a
-// marker does not guide the brush either.
-export function show_channels({ channels, has_dyes }, as_model, changed) {
+// the tool `sees_as_model`, the other channels are off at first, so that a marker does not guide
+// the brush either. Its `label_of` a channel replaces that of the file.
+export function show_channels({ channels: stated, has_dyes }, tool, changed) {
+  const { sees_as_model: as_model = false, label_of = ({ label }) => label } = tool;
+  const channels = stated.map((one) => ({ ...one, label: label_of(one) }));
   const key_of = ({ name }) => `${as_model} ${name}`;
   const hides_some = as_model && channels.some(is_seen);
   const is_on = (one) => switches.get(key_of(one)) ?? (!hides_some || is_seen(one));

@@ -14,6 +14,7 @@ import {
   class_of,
   colours_of_model,
   correct,
+  has_marks,
   in_order,
   is_learned,
   item_for,
@@ -255,8 +256,9 @@ function show_notes({ hidden, regions }, record) {
       "the model's test was too small or too weak to call any of these answers sure; " +
         "the least sure come first",
     );
-  // The page has its own words for the first, and a button for the second.
-  const is_needless = (text) => ["all_doubtful", "drawn_points"].includes(text.kind);
+  // The page has its own words for the first and a button for the second, and knows the masks.
+  const is_needless = ({ kind }) =>
+    ["all_doubtful", "drawn_points"].includes(kind) || (kind === "ignored_masks" && has_marks());
   const plain = (texts) => texts.filter((text) => !is_needless(text)).map(with_remedy);
   $("found-notes").replaceChildren(
     ...[...lacking, ...plain(warnings)].map((parts) => make("li", { class: "bad" }, ...parts)),
@@ -291,7 +293,7 @@ export async function choose_result(wanted = Number(remembered("result"))) {
     entry: null,
     shares: of_pixels || has_shares(made, result) ? row.shares : undefined,
     outlines: row.geojson && work_file(row.geojson),
-    by_threshold: columns && ((objects) => by_threshold({ ...result, columns }, row.image, objects)),
+    by_threshold: columns && ((found) => by_threshold({ ...result, columns }, row.image, found)),
     judged: of_pixels && (() => beside_map(made, judged?.verdict)),
     result,
   }));

@@ -2,7 +2,13 @@
 //
 // Leads through a task: its numbered steps, what each still lacks, and the main button.
 import { $, make } from "./asking.js";
-import { join_files, sees_all_dyes } from "./channel_choice.js";
+import {
+  join_files,
+  lacks_page,
+  offer_to_join,
+  sees_all_dyes,
+  unjoin_files,
+} from "./channel_choice.js";
 import { classify_all } from "./classify_view.js";
 import { counted_points } from "./counting.js";
 import { answers_for_task } from "./label_controls.js";
@@ -20,10 +26,11 @@ import {
   project,
   task_of_model,
 } from "./project.js";
+import { options_to_count } from "./result_options.js";
 import { sample_state, show_sample } from "./sort_view.js";
 import { lack_of_study } from "./study_view.js";
 import { running } from "./task.js";
-import { TASKS, is_shown, place, show_view, unit_of_task } from "./views.js";
+import { TASKS, is_shown, place, show_control, show_view, unit_of_task } from "./views.js";
 import { button, count_of, refill, some_of, sorted_into } from "./words.js";
 
 const LEAST_LABELS = 3, // of a class
@@ -37,9 +44,15 @@ const suits = (model) => [task_of_model(model), "use"].includes(place.task);
 // button that helps.
 
 function lack_of_images() {
-  const { join, images } = project.listing;
-  if (join && !project.models.length)
+  const { images } = project.listing;
+  if (project.settings.recipe.channel_files?.length && !own.images?.length && !images.length)
+    return { text: "No files fit these marks of channels.", action: ["Undo", unjoin_files] };
+  if (offer_to_join() && !project.models.length)
     return { text: "Are these files channels?", is_advice: true, action: ["Join", join_files] };
+  if (unit_of_task() && !has_marks() && lacks_page()) {
+    const action = ["Choose a page", () => show_control("[data-key=page]")];
+    return { text: "You can paint on only one page of each file.", is_advice: true, action };
+  }
   if (unit_of_task() && !project.settings.own && !has_marks() && answers_for_task().length)
     return { text: "If you have masks or outlines, choose them below.", is_advice: true };
   if (place.task === "count" && sees_all_dyes())
@@ -96,13 +109,16 @@ function lack_of_model() {
       ? undefined
       : { text: "Open a model first.", action: ["Open a model's file", press("open-model")] };
   if (!model || !suits(model))
-    return { text: "There is no model yet.", action: ["Train a model", () => attempt(train)] };
+    return {
+      text: `There is no model${model ? " for this task" : ""} yet.`,
+      action: ["Train a model", () => attempt(train)],
+    };
   if (!staleness()) return undefined;
   return { text: staleness(), is_advice: true, action: ["Train again", () => attempt(train)] };
 }
 
 function lack_of_objects({ columns, objects, least_area = 0 }) {
-  if (objects && least_area !== project.settings.least_area)
+  if (objects && least_area !== (options_to_count().least_area ?? 0))
     return { text: "The smallest object has changed.", action: ["Count again", press("again")] };
   const seen = project.model.settings.recipe.channels;
   const has_marker = seen && `${seen}`.split(",").length < columns.filter(are_means).length;
@@ -119,8 +135,8 @@ function lack_of_results() {
   const result = project.result;
   if (!result || result.model !== project.model?.number) {
     let action = ["Choose images", press("pick-files")];
-    if (unit_of_task() && own.images?.length)
-      action = [place.task === "count" ? "Count in all images" : "Measure all images", classify_all];
+    const verb = place.task === "count" ? "Count in" : "Measure";
+    if (unit_of_task() && own.images?.length) action = [`${verb} all images`, classify_all];
     else if (own.images?.length > project.listing.images.filter(is_learned).length)
       action = ["Classify all images", classify_all];
     return { text: "This model has not been used yet.", action };
@@ -148,6 +164,7 @@ const LACKS = {
 export function first_open_view(task) {
   const views = Object.keys(TASKS[task].steps);
   if (project.models.length) return project.results.length ? "classify" : "model";
+  if (project.listing.join && !project.settings.own) return views[0];
   return views.find((view) => ["sort", "paint"].includes(view)) ?? views[0];
 }
 

@@ -49,7 +49,8 @@ const OF_OBJECTS = {
 
     Add strokes where they are wrong, on three images or more. Space hides the outlines, and the
     number keys choose the class. Objects that touch are split where they are narrow, which suits
-    round ones. For rods or packed cells, draw annotations in QuPath, and choose them under Images.`,
+    round ones. For rods or packed cells, draw annotations in QuPath, and choose them under
+    Images.`,
   model: `Model
 
     With masks or outlines, the training compares the objects in held-out images with your labels.
@@ -63,7 +64,7 @@ const OF_OBJECTS = {
     its outlines. If they are wrong, press Paint on this image there, and train again.
 
     Set the threshold to tell positive from negative objects. For a protein that moves into the
-    nucleus, choose the object divided by the ring around it. One threshold holds for all images,
+    nucleus, choose the object divided by its ring. One threshold holds for all images,
     and the Methods of the study state it. Export saves a table with a row for each object.`,
 };
 

@@ -19,7 +19,8 @@ export function show_histogram(frame, sorted, moved) {
   const is_wide = low > 0 && high > 10 * low;
   const [to_axis, from_axis] = is_wide ? [Math.log, Math.exp] : [Number, Number];
   const span = to_axis(high) - to_axis(low);
-  const place_of = (value) => (value > low ? Math.min(1, (to_axis(value) - to_axis(low)) / span) : 0);
+  const place_of = (value) =>
+    value > low ? Math.min(1, (to_axis(value) - to_axis(low)) / span) : 0;
   const value_at = (place) => rounded(from_axis(to_axis(low) + place * span));
 
   const counts = new Array(BINS).fill(0);

@@ -42,7 +42,7 @@ function field_of({ value, share }) {
   const colour = /^#\w{6}/.exec(value)?.[0],
     dot = colour ? swatch(0) : "";
   if (colour) dot.style.background = colour;
-  const title = value ? `Value ${value}` : "All other values";
+  const title = value ? `Value ${value.replace(/-$/, " and above")}` : "All other values";
   return make("label", {}, dot, `${title}: ${percent(share)} of the area`, field);
 }
 

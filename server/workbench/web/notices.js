@@ -42,7 +42,7 @@ const OF_STUDIES = [
   [["unweighted"], "Advanced, The fields were centred on their objects"],
   [["axis"], "Conditions that are numbers"],
   [["rename", "order"], "For the paper, Names and order"],
-  [["report", "median"], "Measurements to report"],
+  [["report", "median", "positive-median"], "Measurements to report"],
   [["above"], "Set the threshold"],
   [["reference"], "Reference"],
   [["paired"], "Paired"],
@@ -51,6 +51,7 @@ const OF_STUDIES = [
   [["points"], "Points in all"],
   [["min-diameter"], "Least diameter"],
   [["default-pixel-size"], "a scale, in the previous step"],
+  [["separate"], "task"],
   ...CONTROLS,
 ];
 
@@ -62,7 +63,7 @@ function without_paths(text) {
   const named = folders.reduce((rest, folder) => rest.replaceAll(`${folder}/`, ""), text);
   return folders
     .reduce((rest, folder) => rest.replaceAll(folder, "the project"), named)
-    .replaceAll(/(\.\.\/)+\S*?(?=strokes\/|labels\.csv)|\buploads\/\d+\//g, "")
+    .replaceAll(/(\.\.\/)+\S*?(?=strokes\/|labels\.csv)|\b(uploads|results)\/\d+\//g, "")
     .replace(/\bstudies\/\d+\/plate\.csv/, "the plate map");
 }
 
@@ -89,7 +90,8 @@ function with_controls(text, controls) {
     if (!name) return "a setting that only the command line has";
     return /^[A-Z]/.test(name) ? `“${name}”` : name;
   };
-  return capitalised(without_paths(text).replace(OPTION, name_of));
+  const named = without_paths(text).replace(OPTION, name_of);
+  return capitalised(named.replaceAll(/(“[^”]+”)(?:(?:,| or| and) \1)+/g, "$1"));
 }
 
 // Its `text` without a full stop, and the `control` that is its remedy, if this page has one. The

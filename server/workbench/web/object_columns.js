@@ -6,8 +6,8 @@ import { project } from "./project.js";
 
 const OF_LEVELS = {
   mean: "mean level in the object",
-  ratio: "object divided by the ring around it",
-  ring: "mean level in the ring around it",
+  ratio: "object divided by its ring",
+  ring: "mean level in its ring",
   sum: "sum of the levels in the object",
   saturated: "share of saturated pixels",
 };
@@ -31,7 +31,10 @@ export function title_of_column(column, channels = []) {
   const [, kind, name] = /^([a-z]+)_(.*)$/s.exec(column) ?? [];
   if (Object.hasOwn(OF_LEVELS, kind))
     return `${channels.find((one) => one.name === name)?.label ?? name}: ${OF_LEVELS[kind]}`;
-  return column.replace(/_(um2?|px2?)$/, (_, unit) => ` in ${UNITS[unit]}`).replaceAll("_", " ");
+  return column
+    .replace("feret_of_imagej", "ImageJ's Feret diameter")
+    .replace(/_(um2?|px2?)$/, (_, unit) => ` in ${UNITS[unit]}`)
+    .replaceAll("_", " ");
 }
 
 // The project's `column` and its threshold `above`, if it is one of these columns.

@@ -2,7 +2,7 @@
 //
 // The viewer's brush. Each stroke is stored at once, and `fragtrain paint` then shows which classes
 // all strokes would give to the image. Once there is a model, the overlay is that model's own map.
-import { $, number } from "./asking.js";
+import { $ } from "./asking.js";
 import { assistant } from "./assistant.js";
 import { class_list, class_of_key } from "./class_list.js";
 import { cell_layer, corners_of, outside_of } from "./layers.js";
@@ -134,7 +134,9 @@ function show_map_of_model(layer, box) {
   layer?.setOpacity(opacity());
   show_box(box);
   $("paint-objects").replaceChildren();
-  $("paint-hint").textContent = layer ? "" : "The model maps this image …";
+  $("paint-hint").textContent = layer
+    ? "This overlay changes when you train again. The preview follows each stroke."
+    : "The model maps this image …";
   $("painting").dataset.overlay = layer ? newest.preview : "";
 }
 
@@ -145,7 +147,7 @@ function show_objects(objects) {
   const drop = button({ id: "drop-specks" }, () => set_least_area(area), "Drop the specks");
   $("paint-objects").replaceChildren(
     `${count_of(count, "object is", "objects are")} outlined. `,
-    ...(doubts ? [`With under ${number(area)} pixels, ${specks} may be specks. `, drop] : []),
+    ...(doubts ? [`${specks} of them have under ${area} pixels, and may be specks. `, drop] : []),
   );
 }
 
@@ -167,6 +169,9 @@ async function show_preview({ preview, box, used, objects }, { image }) {
   $("paint-hint").textContent = [
     preview ? "" : `The overlay begins with strokes of ${first_strokes}.`,
     objects ? "Where outlines are too wide or join objects, paint background there." : "",
+    preview && own.paint.painted.length < Math.min(3, own.images.length)
+      ? "Then press Next, and paint on three images in all."
+      : "",
     is_part ? "It covers the dashed box, which follows your view and your strokes." : "",
     is_part && is_slide() ? "A lower magnification makes the box larger." : "",
   ].join(" ");

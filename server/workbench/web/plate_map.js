@@ -4,7 +4,7 @@
 // plate has the levels by well for each of FACTORS.
 import { $, get_json, make } from "./asking.js";
 import { project } from "./project.js";
-import { option, refill } from "./words.js";
+import { option, refill, some_of, sorted_into } from "./words.js";
 
 const FACTORS = ["Treatment", "Dose"];
 
@@ -23,34 +23,92 @@ function plain_well(text) {
   return column && (letter?.toUpperCase() ?? letter_of(Number(row))) + Number(column);
 }
 
-// Those that a person has filled in.
-export const factors_of_plate = (plate) =>
-  FACTORS.filter((title) => Object.values(plate[title] ?? {}).some((level) => level));
+const levels_in = (plate, title) => Object.values(plate[title] ?? {}).filter((level) => level);
+const filled_in = (plate) => FACTORS.filter((title) => levels_in(plate, title).length);
 
-export const levels_of_well = (plate, well) =>
-  factors_of_plate(plate).map((title) => plate[title][well] ?? "");
+// A vehicle shares no dose with the drugs, so it could not be compared with them as two factors.
+function is_one_factor(plate) {
+  if (filled_in(plate).length < 2) return false;
+  const wells = Object.keys(plate.Dose).filter((well) => plate.Dose[well] && plate.Treatment[well]);
+  const has_partner = (well) =>
+    wells.some(
+      (other) =>
+        plate.Dose[other] === plate.Dose[well] && plate.Treatment[other] !== plate.Treatment[well],
+    );
+  const paired = new Set(wells.filter(has_partner).map((well) => plate.Treatment[well]));
+  const all = new Set(wells.map((well) => plate.Treatment[well]));
+  return all.size > 1 && paired.size < all.size;
+}
+
+// The `titles` of its factors, and a function that gives the levels of a well.
+export function design_of_plate(plate) {
+  const titles = filled_in(plate);
+  const own = (well) => titles.map((title) => plate[title][well] ?? "");
+  if (!is_one_factor(plate)) return { titles, levels_of: own };
+  const joined = (well) => [own(well).every(Boolean) ? own(well).join(" ") : ""];
+  return { titles: ["Treatment and dose"], levels_of: joined };
+}
 
 // The titles and the rows of the table for the study, with the wells that have all levels.
 export function table_of_plate(plate, wells) {
-  const rows = wells.map((well) => [well, ...levels_of_well(plate, well)]);
-  return [["Well", ...factors_of_plate(plate)], ...rows.filter((row) => row.every(Boolean))];
+  const { titles, levels_of } = design_of_plate(plate);
+  const rows = wells.map((well) => [well, ...levels_of(well)]);
+  return [["Well", ...titles], ...rows.filter((row) => row.every(Boolean))];
+}
+
+// Two spellings of one level, such as 0,5 µM and 0.50 uM, if it has any.
+export function twins_on(plate) {
+  const plain = (level) =>
+    level
+      .toLowerCase()
+      .replaceAll(/[µμ]/g, "u")
+      .replaceAll(/\d*[.,]?\d+/g, (digits) => Number(digits.replace(",", ".")))
+      .replaceAll(" ", "");
+  return FACTORS.flatMap((title) => [
+    ...sorted_into(new Set(levels_in(plate, title)), plain).values(),
+  ]).find((same) => same.length > 1);
+}
+
+// Whether these rows of cells are laid out as a plate, with its letters and numbers.
+const has_headings = ([[, ...numbers], ...rows]) =>
+  numbers.length > 1 &&
+  numbers.every((one, i) => one.trim() && Number(one) === Number(numbers[0]) + i) &&
+  rows.every(([letter]) => /^[A-P]$/i.test(letter.trim()));
+
+// Pairs of a well and its level. A block without headings begins at that well.
+function cells_of_block(block, corner) {
+  const [titles, ...rows] = block;
+  if (!corner || (rows.length && has_headings(block)))
+    return rows.flatMap(([letter, ...levels]) =>
+      levels.map((level, i) => [plain_well(letter.trim() + titles[i + 1]), level]),
+    );
+  const [top, left] = [corner.charCodeAt(0) - 64, Number(corner.slice(1))];
+  return block.flatMap((levels, down) =>
+    levels.map((level, across) => [letter_of(top + down) + (left + across), level]),
+  );
 }
 
 // The numbers of the column of wells, or of those of rows and columns; nothing without them.
 function columns_of_wells(titles) {
-  const at = (ending) => titles.findIndex((title) => new RegExp(`(^|[ _])${ending}$`, "i").test(title));
+  const at = (ending) =>
+    titles.findIndex((title) => new RegExp(`(^|[ _])${ending}$`, "i").test(title));
   const found = [[at("well([ _]?(id|name|position))?")], [at("row"), at("col(umn)?")]];
   return found.find((columns) => !columns.includes(-1));
 }
 
-export const names_wells = (titles) => Boolean(columns_of_wells(titles));
+export const names_wells = (titles) =>
+  Boolean(columns_of_wells(titles)) || has_headings([titles]);
 
 async function levels_in_table({ title, ...table }, wells) {
-  const [titles, ...rows] = await get_json(`v1/table?${new URLSearchParams(table)}`);
+  const block = await get_json(`v1/table?${new URLSearchParams(table)}`);
+  const [titles, ...rows] = block,
+    places = columns_of_wells(titles);
+  const well_of = (row) => plain_well(places.map((i) => row[i]).join("-"));
+  const pairs = places
+    ? rows.map((row) => [well_of(row), row[titles.indexOf(title)]])
+    : cells_of_block(block);
   const levels = new Map();
-  for (const row of rows) {
-    const well = plain_well(columns_of_wells(titles).map((i) => row[i]).join("-"));
-    const level = row[titles.indexOf(title)].trim();
+  for (const [well, level] of pairs) {
     if (well && (levels.get(well) ?? level) !== level)
       throw new Error(
         `${table.name} gives the well ${well} both "${levels.get(well)}" and "${level}". Keep ` +
@@ -62,10 +120,12 @@ async function levels_in_table({ title, ...table }, wells) {
 }
 
 function table_choice(tables, take) {
+  const offered = (titles) =>
+    has_headings([titles])
+      ? ["The whole plate"]
+      : titles.filter((title, i) => title && columns_of_wells(titles)?.includes(i) === false);
   const columns = tables.flatMap(({ titles, ...table }) =>
-    titles
-      .filter((title, i) => title && columns_of_wells(titles)?.includes(i) === false)
-      .map((title) => ({ ...table, title })),
+    offered(titles).map((title) => ({ ...table, title })),
   );
   const select = make(
     "select",
@@ -80,9 +140,11 @@ function table_choice(tables, take) {
 // The field of a row or a column fills all its wells, and a block of cells can be pasted.
 function grid_of(title, levels, wells, touch) {
   const fields = new Map(); // by well
-  const rows = [...new Set(wells.map((well) => plain_well(well)[0]))].sort();
-  const columns = [...new Set(wells.map((well) => Number(plain_well(well).slice(1))))];
-  columns.sort((one, other) => one - other);
+  const between = (all) =>
+    Array.from({ length: Math.max(...all) - Math.min(...all) + 1 }, (_, i) => Math.min(...all) + i);
+  const rows = between(wells.map((well) => plain_well(well).charCodeAt(0) - 64)).map(letter_of);
+  const columns = between(wells.map((well) => Number(plain_well(well).slice(1))));
+  const note = make("p", { class: "bad", role: "status" });
   const wells_at = (row, column) => wells.filter((well) => plain_well(well) === row + column);
   const fill = (some, level) => {
     for (const well of some) fields.get(well).value = levels[well] = level.trim();
@@ -101,11 +163,13 @@ function grid_of(title, levels, wells, touch) {
     for (const well of some) fields.set(well, field);
     field.onpaste = (event) => {
       event.preventDefault();
-      const lines = event.clipboardData.getData("text").trimEnd().split(/\r?\n/);
-      lines.forEach((line, down) => {
-        const own = String.fromCharCode(row.charCodeAt(0) + down);
-        line.split("\t").forEach((level, across) => fill(wells_at(own, column + across), level));
-      });
+      const lines = event.clipboardData.getData("text").replace(/\s*\n$/, "").split(/\r?\n/);
+      const cells = cells_of_block(lines.map((line) => line.split("\t")), row + column);
+      for (const [well, level] of cells) fill(wells_at(well, ""), level);
+      const lost = cells.filter(([well, level]) => level && !wells_at(well, "").length);
+      note.textContent = lost.length
+        ? `Not used, because these wells have no image: ${some_of(lost.map(([well]) => well))}`
+        : "";
       touch();
     };
     return make("td", {}, field);
@@ -114,7 +178,8 @@ function grid_of(title, levels, wells, touch) {
   const of_row = (row) => head(row, columns.flatMap((column) => wells_at(row, column)));
   const line = (row) => make("tr", {}, of_row(row), ...columns.map((column) => cell(row, column)));
   const titles = make("tr", {}, make("td"), ...columns.map(of_column));
-  return make("div", { class: "wide" }, make("table", { class: "plate" }, titles, ...rows.map(line)));
+  const table = make("table", { class: "plate" }, titles, ...rows.map(line));
+  return make("div", { class: "wide" }, table, note);
 }
 
 // Those among the images, each with its `name` and `titles`. What cannot be read is not offered.
@@ -129,7 +194,7 @@ export async function tables_for_plate() {
 // `change` takes an edit and shows all again, and `touch` notes one that keeps these fields.
 export function show_plate(plate, wells, tables, change, touch) {
   $("study-plate").hidden = !plate;
-  if (!plate) return;
+  if (!plate || !wells.length) return;
   for (const title of FACTORS) {
     const fill = (column) =>
       change(async () => touch((plate[title] = await levels_in_table(column, wells))));
@@ -138,5 +203,5 @@ export function show_plate(plate, wells, tables, change, touch) {
       table_choice(tables, fill),
     ]);
   }
-  $("plate-treatment").parentElement.open ||= factors_of_plate(plate).includes("Treatment");
+  $("plate-treatment").parentElement.open ||= filled_in(plate).includes("Treatment");
 }

@@ -56,9 +56,10 @@ export function with_remedy(message) {
   return [text, " ", button({}, lead, label)];
 }
 
-export const options_to_count = () => ({
+// The file of a colleague's model brings its own smallest object.
+export const options_to_count = ({ file, settings } = project.model ?? {}) => ({
   objects: true,
-  least_area: project.settings.least_area || undefined,
+  least_area: project.settings.least_area || (file && settings.least_area) || undefined,
 });
 
 export const set_least_area = (pixels) =>
@@ -106,6 +107,8 @@ function show_again() {
   const { model } = project;
   $("counted-classes").hidden = model?.unit !== "pixel" || splits_objects();
   $("new-least-area").hidden = !splits_objects();
+  $("new-least-area").lastElementChild.placeholder =
+    (model?.file && model.settings.least_area) || 10;
   if (!result || !model) return;
   const { objects, least_area } = result;
   const { pixel_size = 0, default_pixel_size, leave_out = [], tile, compute_all = false } = result;

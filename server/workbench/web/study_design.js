@@ -6,7 +6,7 @@
 // `specimen`. If the condition has an expression for `wells`, only the `plate` counts.
 import { $, make } from "./asking.js";
 import { in_name, pattern_of } from "./label_choices.js";
-import { WELLS, factors_of_plate, levels_of_well, table_of_plate } from "./plate_map.js";
+import { WELLS, design_of_plate, table_of_plate, twins_on } from "./plate_map.js";
 import { by_numbers, count_of, option, some_of, sorted_into } from "./words.js";
 
 const FOLDERS = ["Its folder", "The folder above", "Two folders above", "Three folders above"],
@@ -99,7 +99,7 @@ export function design_by_table(titles, from) {
 
 const factors_in = (from) =>
   plate_in(from)
-    ? factors_of_plate(from.plate).map((column) => ({ column }))
+    ? design_of_plate(from.plate).titles.map((column) => ({ column }))
     : [from.condition, from.second].filter((one) => one?.expression ?? one?.column);
 export const has_columns = (from) => factors_in(from).some((one) => one.column);
 const uses_table = (from) => has_columns(from) || Boolean(from.specimen?.column);
@@ -132,11 +132,13 @@ export function options_of_design({ from, table }, images = []) {
 
 // The images with their `specimen` and `condition`, which are undefined if they are not found.
 export function preview(from, images) {
-  if (plate_in(from))
+  if (plate_in(from)) {
+    const { levels_of } = design_of_plate(from.plate);
     return values_by(from.condition.wells, images).map((specimen, i) => {
-      const own = levels_of_well(from.plate, specimen);
+      const own = levels_of(specimen);
       return { ...images[i], specimen, condition: own.every(Boolean) ? own.join("/") : "" };
     });
+  }
   const values_of = (choice) => {
     if (choice?.expression) return values_by(choice.expression, images);
     return images.map(() => choice && (choice.column ? "(from the table)" : "all"));
@@ -158,10 +160,13 @@ export function lack_of_design(from, images) {
   );
   if (plate_in(from) && lost?.specimen)
     return `Fill in the well ${lost.specimen} on the plate map, or remove its tick below.`;
-  if (!from.condition && plate_choices(images).length) return "Choose where the condition is named.";
-  const open = !plate_in(from) && ROLES.find((role) => !from[role]);
+  const twins = plate_in(from) && twins_on(from.plate);
+  if (twins) return `“${twins[0]}” and “${twins[1]}” look like one level. Write them alike.`;
+  if (plate_in(from)) return lost && `${lost.image} names no well. Leave it out.`;
+  const roles = plate_choices(images).length ? ROLES.toReversed() : ROLES;
+  const open = roles.find((role) => !from[role]);
   if (open) return `Choose where the ${open} is named.`;
-  if (!plate_in(from) && uses_table(from) && (!from.rows || (from.rows.specimen && from.specimen.column)))
+  if (uses_table(from) && (!from.rows || (from.rows.specimen && from.specimen.column)))
     return "Choose what the rows of the table are.";
   if (options_of_design({ from }).columns?.split(",").length > 3)
     return "Remove the commas from the titles of these columns, and choose the table again.";

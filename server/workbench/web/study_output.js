@@ -87,6 +87,7 @@ function show_measure(study, found) {
   const measures = reported(found).filter((one) => one.measure === key);
   const plot = found.files.find((file) => file === `plot-${key}.svg`) ?? "plot.svg";
   show_picture(study, found, plot, "study-plot", "study-caption");
+  Object.assign($("study-shown-plot"), { href: file_of_study(study, plot), download: plot });
   $("study-classes").replaceChildren(...measures.map((one) => section_of_class(found, one)));
   const titles = ["Condition", "Specimen", "Images", "Unfamiliar", "Left out"];
   const rows = found.specimens.map((row) => [
@@ -123,6 +124,9 @@ export function show_output(study, found) {
   show_picture(study, found, "figure.png", "study-figure", "study-legend");
   $("study-notes").replaceChildren(
     ...found.warnings.map((text) => make("li", { class: "bad" }, for_study(text))),
+  );
+  $("study-more-notes").hidden = !found.notes.length;
+  $("study-more-notes").lastElementChild.replaceChildren(
     ...found.notes.map((text) => make("li", {}, for_study(text))),
   );
   $("study-files").replaceChildren(

@@ -45,6 +45,7 @@ import { button, count_of, is_confirmed, list_button, option, refill } from "./w
 
 const KEYS = ["title", "model", "results", "from", "reference", "paired", "leave_out", "points"];
 KEYS.push("margin", "min_diameter", "unweighted", ...KEYS_OF_PAPER);
+const OF_CONDITIONS = ["reference", "within", "rename", "order", "axis"];
 
 let draft = null; // the keys of the task, as the person has chosen them so far
 let records = [], // the result.json of each of its results
@@ -53,6 +54,7 @@ let records = [], // the result.json of each of its results
   columns = [], // of their objects, if they have any
   found = null; // the study.json of its last evaluation
 let loads = 0,
+  entries = 0, // under way; they may replace the draft, so the main button waits
   counts_next = false,
   joins_next = 0; // the number of a result that is being measured for it
 
@@ -88,14 +90,19 @@ function options_of_objects() {
   const positive = threshold_for(columns);
   const above = positive && [`${positive.column}=${positive.above}`];
   const median = columns.filter((one) => are_means(one) || one === positive?.column);
-  const usual = ["count", above && "above", median.length ? "median" : "d50"].filter(Boolean);
+  const of_marker = positive?.column.replace(/^(ratio|ring|sum)_/, "mean_");
+  const positive_median = positive && (are_means(of_marker) ? [of_marker] : []);
+  const of_positive = positive_median?.length ? ["positive"] : [];
+  const usual = ["count", above && "above", ...of_positive, median.length ? "median" : "d50"];
   // A tick follows the threshold if that has changed.
   const is_gone = (one) =>
     one.startsWith("median_") && !median.some((column) => one.startsWith(`median_${column}:`));
   const ticked = (draft.report ?? [])
     .map((one) => (/^above(_|$)/.test(one) ? above && "above" : one))
+    .map((one) => (/^positive(_|$)/.test(one) ? of_positive[0] : one))
     .filter((one) => one && !is_gone(one));
-  return { above, median, report: ticked.length ? ticked : usual };
+  const report = ticked.length ? ticked : usual.filter(Boolean);
+  return { above, median, positive_median, report };
 }
 
 const is_current = (study = stored()) =>
@@ -105,6 +112,7 @@ const is_current = (study = stored()) =>
 // If it `counts`, the point count opens afterwards.
 async function evaluate(counts = false) {
   await start_task({ do: "study", study: draft.study, ...keys_of_task() }, ({ number }) => {
+    remember(`plate of ${draft.study ?? 0}`, ""); // the study has it now
     remember("study", (draft.study = number));
     [found, counts_next] = [null, counts];
     show_state();
@@ -129,8 +137,19 @@ export function lack_of_study() {
     const action = ["Choose images", () => show_view("classify")];
     return { text: "Apply a model to images first.", action };
   }
-  if (!draft || !is_shown("study"))
-    return project.studies.some(({ when }) => when) ? undefined : { text: "" };
+  const newest = project.results.at(-1);
+  if (!draft || !is_shown("study")) {
+    const is_done = ({ when, model }) => when && model === newest.model;
+    return project.studies.some(is_done) ? undefined : { text: "" };
+  }
+  if (entries) return { text: "" };
+  const is_of_draft = (one) => result_of(one) && is_repeat(result_of(one), newest);
+  const is_overtaken = newest.model > draft.model && !draft.keeps_model;
+  if (is_current() && is_overtaken && draft.results.some(is_of_draft)) {
+    const name = name_of_model(model_of(newest.model) ?? { number: newest.model });
+    const use = () => change(() => take_model(newest.model));
+    return { text: "An earlier model has measured this study.", action: [`Use ${name}`, use] };
+  }
   if (is_current()) return lack_of_points();
   if (running()) return { text: "Wait for the task that is running." };
   if (!draft.results.length) return { text: "Tick a result, or measure its images again." };
@@ -261,9 +280,13 @@ function touch_plate() {
   const assigned = preview(draft.from, images);
   const conditions = new Set(assigned.map((one) => one.condition));
   const known = found ? conditions_found().map(([original]) => original) : [draft.reference];
+  const { axis } = draft;
   if (known.some((one) => one && !conditions.has(one))) forget_conditions();
+  if (titles_of_factors(draft.from).length === 0) draft.axis = axis;
   // Each dose with each other one would be many comparisons.
-  if (!found && conditions.has("0")) draft.reference ??= "0";
+  const controls = [...conditions].filter((one) => /(^| )0$/.test(one));
+  if (!found && controls.length === 1) draft.reference ??= controls[0];
+  remember(`plate of ${draft.study ?? 0}`, JSON.stringify(draft));
   show_assignment(assigned, touch);
   show_comparison(assigned);
   touch();
@@ -356,14 +379,24 @@ function choose_study(number) {
   found = null;
   remember("study", study?.number ?? 0);
   if (!study) project.results.filter(fits).forEach(join);
+  // A plate map is much typing, which a reload must not lose.
+  const { from, ...typed } = JSON.parse(remembered(`plate of ${study?.number ?? 0}`) || "{}");
+  if (from) Object.assign(draft, { from }, ...OF_CONDITIONS.map((key) => ({ [key]: typed[key] })));
   show_state();
   return load();
 }
 
 async function enter() {
-  await load_project();
-  if (draft?.is_touched && (!draft.study || stored())) return load();
-  return choose_study(Number(remembered("study") ?? project.studies.at(-1)?.number));
+  ++entries;
+  try {
+    await load_project();
+    const is_kept = draft?.is_touched && (!draft.study || stored());
+    const last = Number(remembered("study") ?? project.studies.at(-1)?.number);
+    await (is_kept ? load() : choose_study(last));
+  } finally {
+    --entries;
+    tell("progress");
+  }
 }
 
 function open_count() {
@@ -400,7 +433,7 @@ export async function update_study({ kind, number }) {
 }
 
 function forget_conditions() {
-  for (const key of ["reference", "within", "rename", "order", "axis"]) delete draft[key];
+  for (const key of OF_CONDITIONS) delete draft[key];
 }
 
 async function take_table(files) {
@@ -419,9 +452,9 @@ async function take_table(files) {
 
 export const use_table = (files) => change(() => take_table(files));
 
-function take_model() {
+function take_model(model) {
   const before = model_of(draft.model)?.unit;
-  Object.assign(draft, { model: Number($("study-model").value), leave_out: undefined });
+  Object.assign(draft, { model, leave_out: undefined });
   if (before === "pixel" && model_of(draft.model)?.unit !== before) delete draft.points;
   const joined = draft.results.map(result_of);
   const is_wanted = (one) => fits(one) && joined.some((other) => is_repeat(one, other));
@@ -432,6 +465,7 @@ async function remove_study() {
   const question = "Delete this study, with its counted points? Its results stay.";
   if (!(await is_confirmed(question, "Delete it"))) return;
   await send(`v1/studies/${draft.study}`, { method: "DELETE" });
+  remember(`plate of ${draft.study}`, "");
   await load_project();
   await choose_study(project.studies.at(-1)?.number);
 }
@@ -448,7 +482,10 @@ export function start_study_view() {
         if (key === "condition" || key === "second") forget_conditions();
       });
   when_chosen($("study-table"), $("study-table-input"), use_table);
-  $("study-model").onchange = () => change(take_model);
+  $("study-model").onchange = () => {
+    draft.keeps_model = true;
+    change(() => take_model(Number($("study-model").value)));
+  };
   $("study-count").onclick = () => attempt(() => draw_points(true));
   $("study-estimate").onclick = () => attempt(() => draw_points(false));
   $("new-study").onclick = () => attempt(() => choose_study(0));

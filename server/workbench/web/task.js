@@ -32,6 +32,7 @@ const PHASES = {
   overlap: "Looking for overlapping images",
   features: "Computing features",
   components: "Looking at the images",
+  changes: "Trying changed images",
 };
 
 let task = null,

@@ -65,6 +65,7 @@ async function take_column() {
   const values = Object.values(images).flatMap((own) => own.filter((value) => value !== null));
   const sorted = Float64Array.from(values).sort();
   tried = { column, images, sorted };
+  $("ring-note").hidden = !/^(ratio|ring)_/.test(column);
   show_on_histogram = show_histogram($("histogram"), sorted, move);
   const middle = Number((sorted[sorted.length >> 1] ?? 0).toPrecision(3));
   move(threshold_for([column])?.above ?? middle);
@@ -96,11 +97,13 @@ async function open() {
   $("threshold-column").value = liked.find((one) => offered.has(one)) ?? columns[0];
   $("threshold-legend").replaceChildren(...legend());
   await take_column();
+  // The labels of one file stand for all, since they too may tell the condition.
+  const label_of = ({ name }) => channels.find((one) => one.name === name)?.label ?? name;
   const shuffled = items.map((item) => [Math.random(), item]).sort(([a], [b]) => a - b);
   view_items(
-    shuffled.map(([, item]) => ({ ...item, key: "", name: "An image without its name" })),
+    shuffled.map(([, item]) => ({ ...item, key: "", name: "One of your images" })),
     0,
-    tool,
+    { ...tool, label_of },
   );
 }
 

@@ -88,9 +88,8 @@ function add_tiles({ item, info }) {
     updateWhenZooming: false,
   });
   // Leaflet's own redraw() forgets that the tiles end at zoom 0.
-  const brightness = show_channels(info, Boolean(tool?.sees_as_model), () =>
-    tiles.remove().addTo(map),
-  );
+  const redraw = () => tiles.remove().addTo(map);
+  const brightness = show_channels(info, tool ?? {}, redraw);
   tiles.getTileUrl = ({ x: column, y: row, z }) => {
     const tile = { halvings: -z, column, row, brightness: brightness() };
     return address("tile.jpg", item, { box: undefined, ...tile });
@@ -164,8 +163,8 @@ export function step(by) {
 // the address of the `outlines` that a model has found with the `colour_of` their classes.
 // With a tool, the image is plain unless that `has_marks`. A tool may have the `id` of its panel,
 // enter(map, shown), leave(), close(), and press(event), which returns whether it has used the key.
-// If it `is_blind`, nothing but the surroundings of an item's box is shown. If it `sees_as_model`,
-// only the model's channels are on at first.
+// If it `is_blind`, nothing but the surroundings of an item's box is shown. show_channels() reads
+// its further keys.
 export function view_items(all, first, with_tool = null) {
   tool?.leave?.();
   [items, index, tool] = [all, first, with_tool];

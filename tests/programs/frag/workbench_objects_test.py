@@ -11,6 +11,7 @@ import os
 import shutil
 import sys
 import tempfile
+import uuid
 from pathlib import Path
 from urllib.parse import urlencode
 
@@ -22,7 +23,7 @@ from chromium import browser
 from discs import discs, rows_of, write_discs
 from laboratory_tasks import open_project
 from served_laboratory import Laboratory
-from workbench_page import MARKUP, Page, workbench
+from workbench_page import MARKUP, Page, element, workbench
 
 from programs import program
 
@@ -67,7 +68,8 @@ def write_plate():
 
 
 def check_outlines(page):
-    page.open_image("#answers .thumbnail")
+    assert page.each("#answers tbody th")[0] == "p_D01_DAPI.tif"  # the most doubtful
+    page.open_image("#answers tr:nth-child(2) .thumbnail")
     page.wait_for("#marks-legend", "positive")
     page.wait_until(lambda: len(page.tab.value(counting.COLOURS)) == 2, "outlines of two colours")
     assert "paint on its mistakes" in page.text("#viewer-about")
@@ -79,7 +81,9 @@ def check_outlines(page):
     assert "DAPI.tif" not in page.text("#viewer")
     counting.type_into(page, "#threshold", "100")
     page.wait_for("#threshold-count", "0 of")
-    assert len(page.tab.value(counting.COLOURS)) == 1
+    if not page.tab.value(counting.COLOURS):  # the empty well has come first
+        page.click("#next")
+    page.wait_until(lambda: len(page.tab.value(counting.COLOURS)) == 1, "only negative objects")
     page.press("Escape")
     assert "above 2 " in page.text("#positive-text")
 
@@ -90,6 +94,8 @@ def check_study(page, work, wells):
         own = [wells[row + column] for row in "ABC"]
         truth = np.mean([positive / (len(np.unique(mask)) - 1) for mask, positive in own])
         assert abs(counting.shares_by_dose(study)[dose] - truth) < 0.05, (dose, truth, study)
+    levels = [one["mean"] for one in study["conditions"] if one["measure"].startswith("positive")]
+    assert abs(levels[1] - 2003) < 30 and "the channel DAPI was used" in study["methods"], levels
     assert "ratio_GFP above 2" in page.text("#study-methods")
     assert page.each("#study-measure", "one.value") == ["above_2_ratio_GFP"]
     program("fragtrain", "predict", work / "models/1", "plate", "--separate", "object", "-q",
@@ -109,6 +115,45 @@ def check_study(page, work, wells):
     page.click("[aria-label='Use the specimen C02']")
     page.go_on("Evaluate")
     page.wait_for("#study-output:not([hidden]) #study-methods", "1 image was left out")
+
+
+def check_pasted_plate(page):
+    """Its headings place it, and a vehicle is compared with the drug."""
+
+    def paste(field, text):
+        page.tab.value(f"""(() => {{
+            const clipboardData = new DataTransfer();
+            clipboardData.setData('text', {json.dumps(text)});
+            {element(field)}.dispatchEvent(new ClipboardEvent('paste', {{ clipboardData }}));
+        }})()""")
+
+    paste("[aria-label='Dose of B2']", "\t1\t2\t3\nA\t0\t5\t9\nB\t0\t5,0\nC\t0\t5\nD\t5\n")
+    page.wait_for("#missing", "look like one level")
+    assert "no image: A3" in page.text("#plate-dose")
+    paste("[aria-label='Dose of B2']", "5")
+    paste("[aria-label='Treatment of A1']", "DMSO\tdrug\n" * 3 + "drug\n")
+    page.tab.call("Page.reload")
+    page.wait("window.L && document.querySelector('#load:empty') && true")
+    page.go_on("Evaluate")
+    page.wait_for("#study-output:not([hidden]) #study-classes", "drug 5 minus DMSO 0")
+
+
+def check_offers_to_join():
+    guids = [f"{uuid.UUID(int=7**40 + 999 * i)}".upper() for i in range(4)]
+    for folder, names, marks in [
+        ("guid", [f"E0{i // 2}_w{i % 2 + 1}{guids[i]}" for i in range(4)], ["w1", "w2"]),
+        ("letters", ["1_D", "1_F", "2_D", "2_F"], ["D", "F"]),
+        ("folders", ["DAPI/1", "DAPI/2", "GFP/1", "GFP/2"], ["DAPI", "GFP"]),
+    ]:
+        for name in names:
+            Path(folder, name).parent.mkdir(parents=True, exist_ok=True)
+            cv2.imwrite(f"{folder}/{name}.png", discs(1)[0])
+        with workbench(folder) as bench:
+            join = bench.ask("/v1/images")["join"]
+            bench.ask("/v1/settings", {"recipe": {"channel_files": join["marks"]}})
+            first, _ = bench.ask("/v1/labels")["images"]
+            info = bench.ask(f"{bench.ask('/v1/project')['files']}image?image={first}")
+            assert [one["name"] for one in info["channels"]] == marks, info
 
 
 def check_study_follows_threshold(page):
@@ -146,7 +191,7 @@ def check_correcting(page, wells):
     page.enter("30")
     page.wait_for("#onward", "Count again")
     page.click("#paint-tab")
-    page.open_image("#paint-sheet figure:last-child .thumbnail")
+    page.open_image("#paint-sheet [title='p_C02_DAPI.tif']")
     page.wait_for("#painting[data-overlay]:not([data-overlay='']) #paint-verdict", "train again")
     assert len(page.tab.value(counting.COLOURS)) == 1 and not page.text("#paint-objects")
     counting.draw(page, where_to_paint(wells["C02"][0]), 2, 12, 1)
@@ -158,11 +203,30 @@ def check_correcting(page, wells):
     for view in "classify", "study":
         page.click(f"#{view}-tab")
         page.wait_for("#onward", "Train again")
+    counting.train_and_count(page, 2)
+    page.click("#study-tab")
+    page.go_on("Use Model 2")
+    page.go_on("Evaluate")
+    page.wait_for("#study-output:not([hidden]) #study-methods", "below 30 pixels")
+
+
+def check_colleague(own, anna):
+    """The file of the model says that it counts, and how."""
+    headers = {"Cookie": own.cookie()}
+    files = own.ask("/v1/project")["files"]
+    content = own.request("GET", f"{files}model.safetensors?model=2", **headers)[1]
+    other = anna.new_project("Colleague")
+    upload = other.ask("/v1/uploads", {})["upload"]
+    assert other.request("PUT", f"/v1/uploads/{upload}?name=m.safetensors", content)[0] == 200
+    other.ask("/v1/task", {"do": "open", "upload": upload})
+    other.wait_for_task()
+    settings = other.ask("/v1/project")["models"][0]["settings"]
+    assert (settings["per"], settings["least_area"]) == ("object", 30)
 
 
 def plate(lab, chromium):
     wells = write_plate()
-    page, own = open_project(chromium, lab.invite("anna"), "Plate")
+    page, own = open_project(chromium, anna := lab.invite("anna"), "Plate")
     work = own.folder() / "work"
     shutil.copytree("plate", "day_DAPI_GFP")  # the marks count only below the folder of the images
     page.drop("#adding", ["day_DAPI_GFP"])
@@ -186,13 +250,16 @@ def plate(lab, chromium):
     counting.evaluate(page, "nM")
     page.screenshots("plate")
     check_study(page, work, wells)
+    check_pasted_plate(page)
     check_study_follows_threshold(page)
     check_correcting(page, wells)
     page.close()
+    check_colleague(own, anna)
 
     assert own.ask("/v1/withdrawal", {"files": ["day_DAPI_GFP/p_B02_GFP.tif"]})["files"] == 2
     files = [file for file in own.folder().rglob("*") if file.is_file()]
-    assert not [file for file in files if b"p_B02_" in file.name.encode() + file.read_bytes()]
+    left = [file for file in files if b"p_B02_" in file.name.encode() + file.read_bytes()]
+    assert not left, left
     assert own.request("GET", "/v1/results/1/objects")[0] == 404
 
 
@@ -221,13 +288,13 @@ def write_dyes(kind, planes):
 def check_file(bench, name, looks, count):
     """Each channel of the file has a bright square of its own."""
     files = bench.ask("/v1/project")["files"]
-    info = bench.ask(f"/{files}image?image={name}")
+    info = bench.ask(f"{files}image?image={name}")
     assert [(one["label"], one["colour"]) for one in info["channels"]] == looks, info
 
     def squares(*brightness):
         query = {"image": name, "halvings": 0, "column": 0, "row": 0}
         query["brightness"] = ",".join(map(str, [*brightness, *[0] * (count - 2)]))
-        tile = bench.request("GET", f"/{files}tile.jpg?{urlencode(query)}")[1]
+        tile = bench.request("GET", f"{files}tile.jpg?{urlencode(query)}")[1]
         pixels = cv2.imdecode(np.frombuffer(tile, np.uint8), cv2.IMREAD_COLOR)
         return pixels[8, [8, 24], ::-1].astype(int)
 
@@ -236,6 +303,7 @@ def check_file(bench, name, looks, count):
 
 
 def channels(chromium):
+    check_offers_to_join()
     check_strokes_before_joining()
     made = []
     for kind, count, depth in [
@@ -253,7 +321,12 @@ def channels(chromium):
         shutil.move(name, Path("dyes", made[-1][0]))
     mask = np.full((128, 128), 2)
     mask[:40], mask[68:92, 68:92], mask[74:86, 74:86] = 0, 0, 1
+    tifffile.imwrite("dyes/rgb.tif", np.tile(np.uint16(np.arange(64) * 60)[:, None, None], (64, 3)))
     with workbench("dyes") as bench:
+        dark = bench.request(
+            "GET", bench.ask("/v1/project")["files"] + "thumbnail.jpg?image=rgb.tif"
+        )
+        assert cv2.imdecode(np.frombuffer(dark[1], np.uint8), cv2.IMREAD_COLOR)[-1].min() > 240
         for name, looks, count in made:
             check_file(bench, name, looks, count)
         status, answer = bench.request("POST", "/v1/settings", {"recipe": {"channels": "some"}})

@@ -205,7 +205,11 @@ def check_shape_and_study():
     assert "--least-area" in run("fragtrain study shape large -o study", status=3)
     run("fragtrain study large -o study --report count")
     assert "below 200 pixels" in Path("study/methods.txt").read_text()
-    for line in "mapper wells --least-area 9", "model wells --separate object", "mapper wells --separate cell":
+    for line in (
+        "mapper wells --least-area 9",
+        "model wells --separate object",
+        "mapper wells --separate cell",
+    ):
         assert "--separate" in run(f"fragtrain predict {line}", status=2)
 
 

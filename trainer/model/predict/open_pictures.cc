@@ -325,9 +325,7 @@ std::unique_ptr<PictureSource> open_folder(const fs::path& folder, const Picture
           "; if they are masks, give only the folder of the images");
     std::erase_if(images,
                   [&](const std::string& name) { return std::ranges::binary_search(masks, name); });
-    for (const std::string& name : masks)
-      ignored.emplace_back(printable(shown(name)),
-                           "it is the mask of another image; to classify it, give its path");
+    for (const std::string& name : masks) ignored.emplace_back(printable(shown(name)), kOfMask);
   }
   // Without any field, the files may hold all their channels themselves.
   const ChannelFields found = find_channel_fields(images, rules.recipe.channel_files);
