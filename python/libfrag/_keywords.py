@@ -185,6 +185,7 @@ class PredictOptions(typing.TypedDict, total=False):
     geojson_form: object
     group: object
     invitation: object
+    least_area: object
     leave_out: object
     map_form: object
     objects: object

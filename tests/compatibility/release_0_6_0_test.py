@@ -36,10 +36,11 @@ from release_0_5_0_test import (
     version_of,
     worker_of,
 )
-from served_laboratory import Laboratory
+from served_laboratory import Laboratory, Person
 from services import Service
 from standing_grid import StandingGrid, run
 from stored_release import Release, distance, only, predicted, table
+from workbench_page import Page
 
 from programs import fragd
 
@@ -181,6 +182,23 @@ def study() -> Answers:
     }
 
 
+def look_at(lab: Laboratory, member: Person) -> None:
+    """Each step of its page shows what the project has."""
+    with lab.browser() as chromium:
+        page = Page(chromium, member)
+        page.tab.load(f"{member.url}/projects/{member.project}/")
+        page.wait_for("#found[data-result]")
+        page.open_image("#answers .thumbnail")
+        page.wait_for("#viewer-about .beside-map")
+        page.press("Escape")
+        for step, shown in ("model", "#verdict b"), ("study", "#study-assignment td"):
+            page.click(f"#{step}-tab")
+            page.wait_for(shown)
+            page.check_fit()
+        assert "cannot be shown" not in page.tab.value("document.body.textContent")
+        page.close()
+
+
 def laboratory() -> Answers:
     """Its study has named points that no run has used yet."""
     rename_records()
@@ -193,6 +211,7 @@ def laboratory() -> Answers:
         (stored,) = steel.ask("/v1/project")["studies"]
         steel.ask("/v1/task", only("do results reference points", stored) | {"study": 1})
         steel.wait_for_task()
+        look_at(lab, steel)  # only now, since the stored study lacks its pictures
         projects = json.loads(lab.command("list", "--json"))["projects"]
         figures = read(steel.folder() / "work/studies/1/study/study.json")
         assert json.loads(lab.command("log", "--json"))[: len(logged)] == logged
