@@ -23,9 +23,10 @@ namespace {
 constexpr std::int64_t kMostPixelsAtOnce = std::int64_t{1} << 25;
 constexpr std::int64_t kLargestRead = 2048;  // edge, in a slide that has no pyramid
 
-const LabelledFile& existing_file(const LabelledFile& entry) {
-  if (std::filesystem::is_regular_file(entry.path)) return entry;
-  throw Error(Errc::not_found, entry.path.string() + " has been moved or removed");
+auto prepare_existing(const LabelledFile& entry, const Recipe& recipe) {
+  if (!std::filesystem::is_regular_file(entry.path))
+    throw Error(Errc::not_found, entry.path.string() + " has been moved or removed");
+  return prepare_file(entry, recipe, kNewestDecoder);
 }
 
 // For a channel whose file states none: that of its dye, or else those of Fiji's composites. Joined
@@ -63,7 +64,7 @@ std::int64_t divided(std::int64_t pixels, double by) {
 }  // namespace
 
 ShownImage::ShownImage(const LabelledFile& entry, std::uint32_t page, const Recipe& recipe)
-    : prepared_(prepare_file(existing_file(entry), recipe, kNewestDecoder)),
+    : prepared_(prepare_existing(entry, recipe)),
       file_(ImageFile::from_path(prepared_.path)),
       page_(page),
       info_(file_.info(page, {0})),

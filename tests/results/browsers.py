@@ -40,7 +40,8 @@ EDGE, STEP = 256, 32  # of an image, and between the centres of its 64 discs
 LEVELS = """const tile = document.querySelector('#slide .leaflet-tile');
     const context = document.createElement('canvas').getContext('2d');
     context.drawImage(tile, 0, 0);
-    return [16, 32].map((at) => Math.max(...context.getImageData(at, at, 1, 1).data.slice(0, 3)));"""
+    const colour = (at) => context.getImageData(at, at, 1, 1).data.slice(0, 3);
+    return [16, 32].map((at) => Math.max(...colour(at)));"""
 
 
 class Session:
