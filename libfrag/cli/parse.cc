@@ -78,11 +78,8 @@ class Parser {
       option->callback_priority(CLI::CallbackPriority::PreRequirementsCheck);
 #endif
     if (!command.commands.empty()) app.require_subcommand(command.needs_command() ? 1 : 0, 1);
-    for (const auto& below : command.commands) {
-      CLI::App* made = app.add_subcommand(below->name);
-      made->fallthrough(command.options_after_command);
-      fill(*below, *made);
-    }
+    if (command.options_after_command) app.fallthrough();  // inherited by all commands below
+    for (const auto& below : command.commands) fill(*below, *app.add_subcommand(below->name));
   }
 
   CLI::Option* make(CommandSpec& command, OptionSpec& spec, CLI::App& app) {

@@ -52,6 +52,13 @@ struct CommandFixture {
 
 }  // namespace
 
+TEST_CASE_METHOD(CommandFixture, "the program's options may follow a nested command") {
+  program.command("job", "Jobs", "job list").command("list", "List", "job list");
+  program.parse({"job", "list", "--threads", "3"});
+  CHECK(threads == 3);
+  CHECK(error_of([&] { program.parse({"job", "list", "more"}); }).code() == Errc::usage);
+}
+
 TEST_CASE_METHOD(CommandFixture, "options set variables of every type") {
   program.parse({"fit", "a", "b", "--lr", "1e-3", "--count=7", "--memory", "2MB", "--quorum",
                  "0.5, 1", "--threads", "3", "--mirror", "m", "--mirror", "n"});
