@@ -145,7 +145,8 @@ void add_limits(cli::Command& command, LaboratoryArguments& arguments) {
   const auto add_size = [&](const char* name, std::uint64_t& bytes, const char* help) {
     return command.option(name, bytes, help).bytes(cli::KiloIs::binary);
   };
-  add_size("--quota", arguments.quota, "Most bytes of a project, such as 200GiB");
+  add_size("--quota", arguments.quota, "Most bytes of a project, such as 200GiB")
+      .default_text("50GiB");
   add_size("--disk", arguments.disk, "Most bytes of all projects together")
       .default_text("no limit");
   add_size("--min-free", arguments.min_free, "Disk space that uploads and tasks must leave free");

@@ -13,9 +13,11 @@
 int main(int argc, char** argv) {
   frag::cli::Command program(
       "frag",
-      "Make a classifier from images, and use it. Make datasets of overlapping, rotated fragments "
-      "(tiles, patches); check, export and share them. It also runs the commands of fragtrain, so "
-      "frag auto is fragtrain auto.",
+      "Classify micrographs and slides, map their areas and count their cells. Cut images into "
+      "overlapping, rotated fragments (tiles, patches), and export or share them. Most work needs "
+      "only the first three groups of commands. frag also runs the commands of fragtrain, so frag "
+      "auto is fragtrain auto. The servers of a grid are fragd (a mirror) and fragagg (the "
+      "aggregator).",
       "frag auto images/ -o model && frag predict model new-images/\n"
       "  frag cut images/ gels.frag && frag preview gels.frag -o gels.png");
   int threads = 0;
@@ -47,14 +49,17 @@ int main(int argc, char** argv) {
   frag::add_laboratory(program);
   frag::cli::pass_on_trainer_commands(program, {"doctor", "report"},
                                       [] { return frag::installed_program("fragtrain"); });
-  program.group_commands("to make and use a classifier",
-                         {"auto", "predict", "measure", "study", "count", "eval", "export"});
-  program.group_commands("to work by mouse, or to try it on examples",
-                         {"workbench", "laboratory", "synth"});
-  program.group_commands("to make a dataset", {"plan", "cut", "update", "split", "withdraw"});
-  program.group_commands("to inspect a dataset",
-                         {"info", "check", "preview", "report", "diff", "verify"});
-  program.group_commands("to export and share", {"sample", "pack", "fetch", "mirror", "sign"});
+  program.group_commands("to classify images, measure areas or count cells",
+                         {"workbench", "auto", "predict", "study"});
+  program.group_commands("to cut and export fragments", {"cut", "preview", "pack"});
+  program.group_commands("to serve a laboratory, or to train on several machines",
+                         {"laboratory", "up", "worker"});
+  program.group_commands("to check, correct and export a model's work",
+                         {"eval", "count", "measure", "export"});
+  program.group_commands("to make and change a dataset",
+                         {"synth", "plan", "update", "split", "withdraw"});
+  program.group_commands("to inspect a dataset", {"info", "check", "report", "diff", "verify"});
+  program.group_commands("to sample and share a dataset", {"sample", "fetch", "mirror", "sign"});
   frag::cli::group_training_commands(program);
   program.group_commands("to look after this machine", {"doctor", "cache"});
   return frag::cli::run_program(program, argc, argv);

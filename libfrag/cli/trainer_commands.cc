@@ -18,14 +18,14 @@ struct TrainerCommand {
 };
 
 constexpr TrainerCommand kTrainerCommands[] = {
-    {"auto", "Make a classifier from a folder of images, and say how good it is"},
+    {"auto", "Learn classes, areas or objects from a folder of images, and say how well it worked"},
     {"fit", "Train a model on this machine"},
     {"sweep", "Train a grid or random search of settings and rank the runs"},
     {"probe", "Fit the last layer of a pretrained network, for few images"},
     {"embed", "Compute and keep what a pretrained network sees in each fragment"},
-    {"eval", "Evaluate a run or weights file on a split and compare it with a baseline"},
+    {"eval", "Evaluate a model on labelled images, and compare it with a baseline"},
     {"export", "Export a model for Python, QuPath, Fiji and others"},
-    {"predict", "Classify images with a run or weights file"},
+    {"predict", "Use a model on new images: classify them, map their areas or count their objects"},
     {"measure", "Measure the objects of numbered masks from another program"},
     {"serve", "Keep a model open, and answer the requests of a program on standard input"},
     {"study", "Compare specimens and conditions, with tables, plots and a report"},
@@ -41,7 +41,7 @@ constexpr TrainerCommand kTrainerCommands[] = {
     {"submit", "Submit a job to an aggregator"},
     {"up", "Run a job on this machine, with its own mirror, aggregator and workers"},
     {"lead", "Make one classifier from the images of several sites, which keep them"},
-    {"site", "Take part in such a job with images that stay on this machine"},
+    {"site", "Take part in a federated job with images that stay on this machine"},
     {"doctor", "Show what networks are computed on; frag doctor shows more"},
     {"status", "Show a job's rounds and workers, and fetch its newest weights"},
     {"job", "List, pause, resume, stop or remove jobs"},

@@ -20,6 +20,14 @@ std::string default_text(const RecipeKey& key) {
   return value.is_number() ? cli::number_text(value.get<double>()) : "";
 }
 
+// The default in the help of an option, where the key's own value would say nothing or too much.
+std::string default_in_words(const RecipeKey& key) {
+  const std::string_view name = key.name;
+  if (name == "page") return "all, each as its own source";
+  if (name == "group") return "each source is its own group";
+  return name == "stride" ? "from the overlap" : default_text(key);
+}
+
 const char* value_name(const RecipeKey& key) {
   return key.get(Recipe()).is_number() ? "N" : "TEXT";
 }
@@ -34,7 +42,7 @@ constexpr std::pair<std::string_view, const char*> kRulesOfKeys[] = {
      "degrees leave pixels unchanged."},
     {"fit", "`inscribed` is the published method. With `whole`, images are not rotated."},
     {"resize", "A file may also say `[width, height]`. Each is from 1 to 8192 pixels."},
-    {"page", "A slice of a stack is a page too."},
+    {"page", "By default, each page is its own source. A slice of a stack is a page too."},
     {"level", "The highest is 63. Files that lack the level are left out."},
     {"crop",
      "The margins are `left`, `top`, `right` and `bottom`. The data bar of an electron microscope "
@@ -55,9 +63,8 @@ constexpr std::pair<std::string_view, const char*> kRulesOfKeys[] = {
      "`stretch` maps the 0.5th percentile to black and the 99.5th to white. `limited` does so too, "
      "but keeps them at least 20 times the noise apart, so that an empty field stays dark; the "
      "noise is half a level more than the median difference of neighbours in a row. `equalise` "
-     "flattens "
-     "the histogram, and `clahe` does so locally (8x8 parts, clip limit 2). Each channel of a list "
-     "is corrected by itself."},
+     "flattens the histogram, and `clahe` does so locally (8x8 parts, clip limit 2). Each channel "
+     "of a list is corrected by itself."},
     {"range",
      "Commas separate the pairs. The levels are the same for all sources, and do not go with "
      "`contrast`."},
@@ -81,8 +88,7 @@ constexpr std::pair<std::string_view, const char*> kRulesOfKeys[] = {
      "they touch the edge or the rest shows a specimen."},
     {"group",
      "Without a capture named `group`, the first capture counts. Every path must match. By "
-     "default, the pages of a file stay together, but each image of an IDX or CIFAR file is a "
-     "group."},
+     "default, each file is a group with all its pages, as is each image of an IDX or CIFAR file."},
     {"split",
      "A share of 0 omits a split. Every split gets at least one group of every class, and a note "
      "names each class with too few groups; two groups give no `val`. The fragments of each class, "
@@ -130,7 +136,7 @@ void RecipeOptions::add_to(cli::Command& command,
       .group("Recipe");
   for (const RecipeKey& key : recipe_keys()) {
     add_option_of_key(command, key, keys)
-        .default_text(defaults.contains(key.name) ? defaults.at(key.name) : default_text(key))
+        .default_text(defaults.contains(key.name) ? defaults.at(key.name) : default_in_words(key))
         .group("Recipe");
   }
   const auto add_of_labels = [&](const std::string& key, const char* help) {

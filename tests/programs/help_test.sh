@@ -48,6 +48,14 @@ if [[ -x $FRAG_BIN_DIR/fragtrain ]]; then
   done
 fi
 
+# a line has one default, that of its own command, and does not lean on the line before it
+for command in $(frag help --json | jq -r '.commands[]'); do
+  [[ -x $FRAG_BIN_DIR/fragtrain ]] || break
+  faults=$(frag help "$command" --json | jq -r '.options[] |
+    select(.help | test("default:.*default:|^The same|these points")) | .label')
+  equal "$faults" "" "lines of frag $command --help"
+done
+
 # help lines state the defaults
 expect 0 frag cut --help
 for default in 256 0:355:5 70/15/15 folder; do

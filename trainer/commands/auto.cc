@@ -123,7 +123,7 @@ void add_auto(cli::Command& program) {
       "Do not look for images of one specimen; only copies and stated groups stay together");
   command
       .option("--frequencies", arguments->frequencies,
-              "How frequent the classes are in new images: equal, or natural, as in these")
+              "How frequent the classes are in new images: equal, or natural, as in IMAGES")
       .value_name("NAME")
       .choices({"equal", "natural"});
   add_target_accuracy(command, options.target_accuracy);
@@ -160,7 +160,11 @@ void add_auto(cli::Command& program) {
   command.flag("--json", arguments->json, "Print JSON");
   add_encoder(command, arguments->encoder, "DINOv2-S, 84 MiB from the Hugging Face hub");
   add_compute(command, arguments->threads, arguments->device);
-  arguments->recipe.add_to(command, {{"tile", "auto"}, {"split", "train"}, {"angles", "0:330:30"}});
+  std::map<std::string, std::string> defaults{
+      {"tile", "auto"}, {"split", "train"}, {"angles", "0:330:30"}};
+  for (const char* surveyed : {"labels", "group", "channels", "range", "dyes", "field"})
+    defaults[surveyed] = "found by a survey of the folder";
+  arguments->recipe.add_to(command, defaults);
   cli::add_connection_options(command);
   command.main_options({"--output", "--labels", "--group", "--per", "--minutes", "--from",
                         "--invitation", "--device", "--force", "--dry-run", "--verbose"});

@@ -224,7 +224,7 @@ void add_paint(cli::Command& program) {
       .default_text("show the classes");
   command
       .option("--least-area", arguments->least_area,
-              "Area in pixels below which such an object is dropped as a speck")
+              "Area in pixels below which a separated object is dropped as a speck")
       .value_name("PIXELS")
       .range(1, 1'000'000'000);
   command.flag("--from-scratch", arguments->request.from_scratch,

@@ -50,7 +50,7 @@ void add_options_of_images(cli::Command& command, PredictOptions& options, const
       .default_text("what each file states");
   command
       .option("--default-pixel-size", options.default_pixel_size,
-              "The same, but only for the files that state none")
+              "Pixel size in micrometres of those files that state none")
       .value_name("SIZE")
       .range(1e-6, 1e6)
       .default_text("unknown");
@@ -65,7 +65,7 @@ void add_options_of_images(cli::Command& command, PredictOptions& options, const
       .value_name("FILE");
   command
       .option("--region", options.region,
-              "Measure only this region: X,Y,WIDTH,HEIGHT in pixels as QuPath shows them, a "
+              "Measure only this region: X,Y,WIDTH,HEIGHT in pixels of the full resolution, a "
               "GeoJSON file or a mask, or one for each image, as in '{dir}/{stem}.geojson'")
       .value_name("REGION")
       .default_text("the whole image");
@@ -167,10 +167,10 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
                                          "For a classifier of pixels: CSV file to write, with "
                                          "random points for fragtrain count")
                                  .value_name("FILE");
-  command.option("--count", options.points, "Number of these points, in all images together")
+  command.option("--count", options.points, "Number of random points for --points, in all images together")
       .range(1, 10000)
       .needs(points);
-  command.option("--seed", options.seed, "Seed of these points").needs(points);
+  command.option("--seed", options.seed, "Seed of the random points of --points").needs(points);
   command
       .option("--leave-out", options.leave_out,
               "For a classifier of pixels: class that does not count in the area fractions, such "
@@ -239,7 +239,7 @@ void add_measure(cli::Command& program) {
       .value_name("DIR");
   command
       .option("--geojson", options.outline_folder,
-              "Folder for these outlines as GeoJSON, for QuPath")
+              "Folder for the outlines of the objects as GeoJSON, for QuPath")
       .value_name("DIR");
   add_options_of_images(command, options, "as in the files");
   add_common_flags(command, arguments);

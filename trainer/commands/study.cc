@@ -46,7 +46,7 @@ void add_study(cli::Command& program) {
               "Expression whose brackets find the specimen in an image's name")
       .value_name("TEXT")
       .default_text("its folder");
-  command.option("--condition", given->condition, "The same for its condition")
+  command.option("--condition", given->condition, "Expression whose brackets find the condition in an image's name")
       .value_name("TEXT")
       .default_text("the folder above, if folders are the specimens");
   command
@@ -61,7 +61,7 @@ void add_study(cli::Command& program) {
       .value_name("FILE");
   command
       .option("--columns", given->columns,
-              "Other titles of these columns, as in specimen=Mouse,condition=Genotype+Dose")
+              "Titles of the columns of --table, as in specimen=Mouse,condition=Genotype+Dose")
       .value_name("LIST");
   command.option("--reference", given->reference, "Condition with which the others are compared")
       .value_name("NAME")
@@ -88,7 +88,7 @@ void add_study(cli::Command& program) {
       .value_name("MEASURE:CLASS")
       .one_value_each()
       .default_text("all");
-  command.option("--axis", given->axis, "Plot conditions that are numbers on such an axis")
+  command.option("--axis", given->axis, "Plot conditions that are numbers on a numerical axis")
       .choices({"linear", "log"})
       .default_text("side by side");
   command.flag("--show-images", given->show_images, "Plot each image faintly behind its specimen");
@@ -133,7 +133,7 @@ void add_study(cli::Command& program) {
               "points stay")
       .range(1, 10000)
       .default_text("no new ones");
-  command.option("--seed", given->seed, "Seed of these points");
+  command.option("--seed", given->seed, "Seed of the random points of --points");
   command
       .option("--margin", given->margin,
               "Wanted precision of the count in percentage points, for the advice on their number")

@@ -370,7 +370,7 @@ constexpr RecipeKey kKeys[] = {
         "Placement of tiles in a row with space left over. start: at its left or upper end; "
         "center: with equal space at both ends; spread: spaced from end to end"),
     key<&Recipe::page>(
-        "page", "Page to use of files with several, from 0 (default: all, each as its own source)"),
+        "page", "Page to use of files with several, from 0"),
     key<&Recipe::level>("level", "Level to use of pyramids and whole slides; 0 is full resolution"),
     key<&Recipe::crop>("crop", "Margins to cut off first, in pixels, as in bottom=64,left=2"),
     key<&Recipe::micrometres_per_pixel>(
@@ -400,7 +400,7 @@ constexpr RecipeKey kKeys[] = {
     key<&Recipe::group>(
         "group",
         "Regular expression whose capture in a source's path names its group, as in "
-        "(?P<group>patient-\\d+) (default: each source is its own group)"),
+        "(?P<group>patient-\\d+)"),
     key<&Recipe::split>("split",
                         "Shares of train/val/test or train/test (80 means 80/20), a single "
                         "split for all images (train, test), or \"5 folds\""),
