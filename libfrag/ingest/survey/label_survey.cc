@@ -144,7 +144,15 @@ std::vector<std::string> LabelSurvey::masks_beside() const {
     if (!names_mask(added) || std::ranges::count(added, ' ') > 1 || !entry.is_directory(unlisted) ||
         !may_read(entry))
       continue;
-    for (const std::string& file : images_among(entry, walk_folder(entry).files, {})) {
+    const std::vector<std::string> files = images_among(entry, walk_folder(entry).files, {});
+    const auto has_folder = [&files](const auto& is_named) {
+      return std::ranges::any_of(files, [&](const std::string& file) {
+        return file.find('/') != std::string::npos && is_named(file.substr(0, file.find('/')));
+      });
+    };
+    // So is one whose masks have images of their own.
+    if (has_folder(names_container) && has_folder(names_mask)) continue;
+    for (const std::string& file : files) {
       if (!is_of_predict(file))
         masks.push_back((std::filesystem::path("..") / name / file).string());
     }

@@ -15,6 +15,7 @@ import os
 import random
 import re
 import shlex
+import shutil
 import subprocess
 import tempfile
 from pathlib import Path
@@ -234,6 +235,17 @@ def check_eval():
     assert "measured on 1 image" in program(*command)
 
 
+def check_neighbours():
+    """Masks next to the given folder are found, but not those of another project."""
+    shutil.copytree("steel", "projects/annotated")
+    shutil.copytree("steel/images", "projects/new")
+    words = "auto", "projects/new", "-o", "unmade", "--dry-run"
+    refused = attempt(*words)
+    assert refused.returncode == 3 and "../annotated" not in refused.stderr, refused
+    shutil.copytree("steel/masks", "projects/masks")
+    assert "../masks/" in program("fragtrain", *words)
+
+
 parser = argparse.ArgumentParser()
 parser.add_argument("--designs", type=int, default=4)
 designs = parser.parse_args().designs
@@ -247,6 +259,7 @@ with tempfile.TemporaryDirectory() as work, contextlib.chdir(work):
     check_predict()
     check_pages()
     check_eval()
+    check_neighbours()
     outcomes = collections.Counter()
     for number in range(designs):
         check_design(number, outcomes)
