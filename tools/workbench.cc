@@ -39,7 +39,7 @@ void become_workbench(std::vector<std::string> words) {
   if (!std::filesystem::exists(program)) {
     throw Error(Errc::io, program +
                               " is missing; install frag again, which includes it. After "
-                              "./quickstart, build it with: cmake --build --preset release");
+                              "./quickstart, build it with ./install");
   }
   words.insert(words.begin(), "frag");
   std::vector<char*> pointers;

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# How ./quickstart and the three tiers of tests get their packages, build and test.
+# How ./install, ./quickstart and the three tiers of tests get their packages, build and test.
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
 source "$root/scripts/check/steps.sh"
 export FRAG_OTHERS=${FRAG_OTHERS:-${XDG_CACHE_HOME:-$HOME/.cache}/libfrag/others}

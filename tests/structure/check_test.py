@@ -54,7 +54,7 @@ def make_project():
         Path(name).write_text(text)
         if text.startswith("#!"):
             Path(name).chmod(0o755)
-    for name in ("check", "quickstart", "CMakePresets.json"):
+    for name in ("check", "install", "quickstart", "CMakePresets.json"):
         shutil.copy(SOURCE / name, name)
     for name in (".ci", "conda", "scripts/check"):
         shutil.copytree(SOURCE / name, name)
@@ -98,6 +98,19 @@ def test_tiers():
     assert "has no tests" in run("./check", "docs", status=2)
     assert "No tests were found" in run("./check", "-R", "misspelt", status=1)
     assert "unknown option" in run("./check", "--changed", status=2)
+
+
+def test_install():
+    """It builds the whole product, and replaces only its own links."""
+    for _ in range(2):
+        assert "export PATH=" in run("../install", "my bin", cwd="docs")
+        assert list(taken("release/*.built")) == ["product"]
+    link = Path("docs/my bin/frag")
+    assert link.readlink() == Path("build/release/bin/frag").resolve()
+    link.unlink()
+    link.write_text("from pip")
+    assert "another installation" in run("./install", link.parent, status=2)
+    assert link.read_text() == "from pip" and not taken("release/*.built")
 
 
 def test_ci():
@@ -184,6 +197,7 @@ with tempfile.TemporaryDirectory() as folder:
     os.chdir(folder)
     make_project()
     test_tiers()
+    test_install()
     test_ci()
     test_steps()
     test_skips()
