@@ -102,6 +102,7 @@ def test_tiers():
 
 def test_install():
     """It builds the whole product, and replaces only its own links."""
+    taken("release/*.built")
     for _ in range(2):
         assert "export PATH=" in run("../install", "my bin", cwd="docs")
         assert list(taken("release/*.built")) == ["product"]
