@@ -349,6 +349,16 @@ FolderSurvey LabelSurvey::without_sources(const FolderClasses& folders) const {
     found.problem = unread_.empty() ? "" : sign;
     return found;
   }
+  std::set<std::string> classes;
+  for (const auto& [image, name] : folders.class_of) classes.insert(name);
+  const auto of_masks = std::ranges::find_if(classes, names_mask_clearly);
+  if (scope_.trains && sign.empty() && classes.size() == 2 && of_masks != classes.end() &&
+      std::ranges::any_of(classes, names_container)) {
+    found.problem = "the files in " + *of_masks +
+                    "/ do not look like masks of the images; if they are, add --per pixel";
+    found.readings = folders.readings;
+    return found;
+  }
   const auto speaks_against_folders = [&](const LabelSource& one) {
     return weigh_source(folder_, one, folders) != Likelier::folders;
   };
@@ -356,8 +366,6 @@ FolderSurvey LabelSurvey::without_sources(const FolderClasses& folders) const {
     if (!unread_.empty()) found.notes.push_back(sign + "; the folders are the classes");
     return found;
   }
-  std::set<std::string> classes;
-  for (const auto& [image, name] : folders.class_of) classes.insert(name);
   const bool are_no_classes =
       has_only_figures_besides(folders) || (classes.size() > 1 && are_named_as_splits(folders)) ||
       (classes.size() > 1 && std::ranges::all_of(classes, [](const std::string& name) {

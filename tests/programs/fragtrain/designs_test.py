@@ -22,7 +22,7 @@ from pathlib import Path
 
 import numpy as np
 from layouts import coco
-from PIL import Image
+from PIL import Image, ImageFilter
 from samples import steel
 
 from programs import BIN, program
@@ -246,6 +246,15 @@ def check_neighbours():
     assert "../masks/" in program("fragtrain", *words)
 
 
+def check_blurred_masks():
+    """Masks that look like photographs do not become a class of images."""
+    shutil.copytree("steel", "blurred")
+    for file in Path("blurred/masks").iterdir():
+        Image.open(file).convert("L").filter(ImageFilter.GaussianBlur(6)).save(file)
+    refused = attempt("auto", "blurred", "-o", "unmade", "--dry-run")
+    assert refused.returncode == 3 and "--per pixel" in refused.stderr, refused
+
+
 parser = argparse.ArgumentParser()
 parser.add_argument("--designs", type=int, default=4)
 designs = parser.parse_args().designs
@@ -260,6 +269,7 @@ with tempfile.TemporaryDirectory() as work, contextlib.chdir(work):
     check_pages()
     check_eval()
     check_neighbours()
+    check_blurred_masks()
     outcomes = collections.Counter()
     for number in range(designs):
         check_design(number, outcomes)
