@@ -65,10 +65,11 @@ nav:
       - scientists/publish.md
       - scientists/python.md
       - scientists/notebook.md # made from notebook.ipynb
-      - scientists/encoders.md
-      - scientists/training.md
-      - scientists/sweeps.md
       - scientists/desktops.md
+  - For those who train:
+      - trainers/encoders.md
+      - trainers/training.md
+      - trainers/sweeps.md
   - For operators:
       - operators/installing.md
       - operators/laboratory.md

@@ -183,7 +183,7 @@ def main():
                 assert len(blocks(document, "python")[0].splitlines()) <= 22  # a whole program
                 assert "round 4: 2 nodes, 2 taken" in output, output
                 assert os.path.getsize(os.path.join(folder, "resnet18.pt")) > 4e7
-            if document in ("docs/scientists/python.md", "docs/scientists/encoders.md"):
+            if document in ("docs/scientists/python.md", "docs/trainers/encoders.md"):
                 run_python(document, folder)
             if document == "README.md":
                 assert blocks(document, "sh") and "accuracy" in output, output

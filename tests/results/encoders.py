@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Compares encoders at several input sizes, for docs/scientists/encoders.md.
+"""Compares encoders at several input sizes, for docs/trainers/encoders.md.
 
 Each whole image is resized as `auto` resizes it, and gives the features of the usual depths. Ridge
 regression learns from 20 draws of each task. Needs the Python package, Pillow and scikit-learn.

@@ -13,7 +13,7 @@
 namespace frag::trainer {
 
 // `stated`, or else input_of(). Warns if the stated one is below the smallest sound input, which is
-// measured for the networks in docs/scientists/encoders.md, and half of their own for others.
+// measured for the networks in docs/trainers/encoders.md, and half of their own for others.
 std::int64_t input_for_features(const Pretrained& pretrained, const std::string& model,
                                 std::optional<std::int64_t> stated);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// SWEEP.toml: the input of `fragtrain sweep`. See docs/scientists/sweeps.md; manifests/sweep.toml
+// SWEEP.toml: the input of `fragtrain sweep`. See docs/trainers/sweeps.md; manifests/sweep.toml
 // is an example.
 //
 //   epochs = 4                      settings of all runs: the keys of `fragtrain fit --config`

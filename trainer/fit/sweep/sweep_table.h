@@ -37,7 +37,7 @@ std::string sweep_text(const std::vector<SweepRow>& rows, Watch watch);
 // trained_epochs, images_per_second, seconds, reason; cells that do not apply are empty.
 std::string sweep_csv(const std::vector<SweepRow>& rows, Watch watch);
 
-// docs/scientists/sweeps.md describes the keys.
+// docs/trainers/sweeps.md describes the keys.
 Json sweep_json(const std::vector<SweepRow>& rows, Watch watch);
 
 }  // namespace frag::trainer

@@ -44,7 +44,7 @@ TEST_CASE("a grid of too many runs is refused before it is built") {
             .find("s.toml:3: with \"batch\" the grid has more than 10,000 runs") == 0);
 }
 
-TEST_CASE("drawn settings match docs/scientists/sweeps.md, computed in Python") {
+TEST_CASE("drawn settings match docs/trainers/sweeps.md, computed in Python") {
   CHECK(described(random_search(3)) == std::vector<std::string>{
                                            "lr=0.016515 momentum=0.5694 batch=10 optimizer=adam",
                                            "lr=0.0024226 momentum=0.58474 batch=19 optimizer=sgd",
