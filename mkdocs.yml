@@ -55,6 +55,7 @@ nav:
       - scientists/workbench.md
       - scientists/classify.md
       - scientists/areas.md
+      - scientists/cells.md
       - scientists/objects.md
       - scientists/judge.md
       - scientists/predict.md
