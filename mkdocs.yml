@@ -77,12 +77,14 @@ nav:
       - operators/laboratory-care.md
       - operators/walk-through.md
       - operators/datasets.md
+      - operators/changes.md
       - operators/mirrors.md
       - operators/grid.md
       - operators/jobs.md
       - operators/clusters.md
       - operators/federated.md
       - operators/backup.md
+      - operators/withdrawal.md
       - operators/upgrading.md
   - Reference:
       - General:

@@ -89,9 +89,9 @@ function(frag_document_test name)
   frag_script_test("the commands in ${name} work" SCRIPT documents_test.py ARGS ${ARGN})
 endfunction()
 frag_document_test("the pages on datasets"
-  docs/operators/datasets.md docs/operators/mirrors.md docs/operators/backup.md
-  docs/operators/clusters.md docs/reference/recipes.md docs/reference/labels.md
-  docs/reference/dataset-format.md)
+  docs/operators/datasets.md docs/operators/mirrors.md docs/operators/changes.md
+  docs/operators/withdrawal.md docs/operators/clusters.md docs/reference/recipes.md
+  docs/reference/labels.md docs/reference/dataset-format.md)
 
 if(FRAG_TRAINER)
   frag_script_test("the reference has every option, job key and variable" PRELOADED
