@@ -53,6 +53,7 @@ nav:
   - Home: README.md
   - For scientists:
       - scientists/workbench.md
+      - scientists/folder.md
       - scientists/classify.md
       - scientists/areas.md
       - scientists/cells.md
