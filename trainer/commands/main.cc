@@ -62,8 +62,9 @@ int main(int argc, char** argv) {
   add_learning_commands(program, {argv + std::min(argc, 1), argv + argc});
   add_control(program);
   add_status(program);
-  program.group_commands("to classify images, measure areas or count cells", {"auto", "predict", "measure", "study",
-                                                          "count", "eval", "report", "export"});
+  program.group_commands(
+      "to classify images, measure areas or count cells",
+      {"auto", "predict", "measure", "study", "count", "eval", "report", "export"});
   frag::cli::group_training_commands(program);
   program.group_commands("about this installation", {"doctor"});
   return frag::cli::run_program(program, argc, argv);

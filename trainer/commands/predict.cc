@@ -167,7 +167,9 @@ void add_predict_options(cli::Command& command, PredictOptions& options) {
                                          "For a classifier of pixels: CSV file to write, with "
                                          "random points for fragtrain count")
                                  .value_name("FILE");
-  command.option("--count", options.points, "Number of random points for --points, in all images together")
+  command
+      .option("--count", options.points,
+              "Number of random points for --points, in all images together")
       .range(1, 10000)
       .needs(points);
   command.option("--seed", options.seed, "Seed of the random points of --points").needs(points);

@@ -46,7 +46,9 @@ void add_study(cli::Command& program) {
               "Expression whose brackets find the specimen in an image's name")
       .value_name("TEXT")
       .default_text("its folder");
-  command.option("--condition", given->condition, "Expression whose brackets find the condition in an image's name")
+  command
+      .option("--condition", given->condition,
+              "Expression whose brackets find the condition in an image's name")
       .value_name("TEXT")
       .default_text("the folder above, if folders are the specimens");
   command

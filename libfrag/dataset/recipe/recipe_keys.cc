@@ -369,8 +369,7 @@ constexpr RecipeKey kKeys[] = {
         "anchor",
         "Placement of tiles in a row with space left over. start: at its left or upper end; "
         "center: with equal space at both ends; spread: spaced from end to end"),
-    key<&Recipe::page>(
-        "page", "Page to use of files with several, from 0"),
+    key<&Recipe::page>("page", "Page to use of files with several, from 0"),
     key<&Recipe::level>("level", "Level to use of pyramids and whole slides; 0 is full resolution"),
     key<&Recipe::crop>("crop", "Margins to cut off first, in pixels, as in bottom=64,left=2"),
     key<&Recipe::micrometres_per_pixel>(

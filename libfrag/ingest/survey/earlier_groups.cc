@@ -45,7 +45,8 @@ std::vector<SourcePair> EarlierGroups::pairs_in(const Catalog& catalog,
   std::vector<PlacedFile> files;
   for (const Source& row : catalog.sources()) {
     const bool has_class = row.class_number != kNoClass;  // not with a mask
-    PlacedFile file{file_of_source(row.name), has_class ? catalog.classes().at(row.class_number) : "", std::nullopt};
+    PlacedFile file{file_of_source(row.name),
+                    has_class ? catalog.classes().at(row.class_number) : "", std::nullopt};
     const auto [first, last] = of_pixels_.equal_range(row.pixels);
     for (auto at = first; at != last && (!file.group || file.has_moved); ++at) {
       file.group = at->second.group;
