@@ -76,6 +76,8 @@ frag_script_test("pages and comments have 100 columns and whole links" TIER chec
   SCRIPT ../structure/prose_test.py)
 frag_script_test("the manual lists every kind of warning and finding" TIER check
   SCRIPT ../structure/kinds_test.py)
+frag_script_test("the page of questions quotes real messages" TIER check
+  SCRIPT ../structure/questions_test.py)
 frag_script_test("Debian packages name the same version and libraries as the build" TIER check
   SCRIPT ../packages/control_test.py)
 frag_script_test("C++ files have the layout of .clang-format" SCRIPT format_test.sh)
