@@ -65,6 +65,7 @@ nav:
       - scientists/example.md
       - scientists/elsewhere.md
       - scientists/publish.md
+      - scientists/questions.md
       - scientists/python.md
       - scientists/notebook.md # made from notebook.ipynb
       - scientists/desktops.md
@@ -131,5 +132,6 @@ nav:
           - reference/cpp-api.md
       - Results and design:
           - explanation/results.md
+          - explanation/published.md
           - explanation/speed.md
           - explanation/architecture.md

@@ -1,11 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The tables in docs/explanation/results.md. Each stands between two comments with its name."""
+"""The manual's tables of results. Each stands between two comments with its name."""
 import re
 import sys
 
 from bench import ROOT
 
-PAGE = ROOT / "docs/explanation/results.md"
+
+def page_of(table):
+    mark = f"<!-- results of {table} -->"
+    pages = [one for one in (ROOT / "docs").rglob("*.md") if mark in one.read_text("utf-8")]
+    if len(pages) != 1:
+        sys.exit(f"results.py: {len(pages)} pages have a place for table {table}, not one")
+    return pages[0]
 
 
 def line(cells):
@@ -30,7 +36,7 @@ def with_rows(page, table, columns, names, rows, processor):
     marks = rf"(<!-- results of {table} -->\n)(.*?)(<!-- end of {table} -->)"
     found = re.findall(marks, page, flags=re.S)
     if len(found) != 1:
-        sys.exit(f"results.py: {PAGE} has {len(found)} places for table {table}, not one")
+        sys.exit(f"results.py: the page has {len(found)} places for table {table}, not one")
     lines = [old for old in found[0][1].splitlines(keepends=True) if old.startswith("| ")]
     known = {old.split(" | ")[0][2:]: old for old in lines[2:]}
     processors = [processor] if rows else []
@@ -42,7 +48,8 @@ def with_rows(page, table, columns, names, rows, processor):
 
 
 def write(table, columns, names, rows, processor):
-    changed = with_rows(PAGE.read_text(encoding="utf-8"), table, columns, names, rows, processor)
-    part = PAGE.with_suffix(".part")
+    page = page_of(table)
+    changed = with_rows(page.read_text(encoding="utf-8"), table, columns, names, rows, processor)
+    part = page.with_suffix(".part")
     part.write_text(changed, encoding="utf-8")
-    part.replace(PAGE)
+    part.replace(page)

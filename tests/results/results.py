@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures the tables of docs/explanation/results.md, with fixed seeds.
+"""Measures the marked tables of the manual, with fixed seeds.
 
     tests/results/results.py [--write] [--row NAME] [TABLE...]
 

@@ -55,8 +55,8 @@ def check_intervals():
 
 
 def check_page():
-    text = page.PAGE.read_text()
     for table, (_, rows) in results.TABLES.items():
+        text = page.page_of(table).read_text()
         names, columns = list(rows), results.columns_of(table)
         form = (table, columns, names)
         assert page.with_rows(text, *form, {}, "A") == text, f"{table} has other rows or columns"
