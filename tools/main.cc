@@ -50,7 +50,7 @@ int main(int argc, char** argv) {
   frag::cli::pass_on_trainer_commands(program, {"doctor", "report"},
                                       [] { return frag::installed_program("fragtrain"); });
   program.group_commands("to classify images, measure areas or count cells",
-                         {"workbench", "auto", "predict", "study"});
+                         {"auto", "predict", "study", "workbench"});
   program.group_commands("to cut and export fragments", {"cut", "preview", "pack"});
   program.group_commands("to serve a laboratory, or to train on several machines",
                          {"laboratory", "up", "worker"});
