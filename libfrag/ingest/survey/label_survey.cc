@@ -110,6 +110,19 @@ void drop_namesakes(std::vector<LabelledPair>& pairs) {
   });
 }
 
+// Not empty for folders such as images/ and masks/, whose masks may be too blurred to be known.
+std::string doubt_about_masks(const std::vector<std::string>& images) {
+  std::set<std::string> of_masks, others;
+  for (const std::string& image : images) {
+    const std::string folder = std::filesystem::path(image).parent_path().filename().string();
+    if (!of_masks.contains(folder) && !others.contains(folder))
+      (names_mask_clearly(folder) ? of_masks : others).insert(folder);
+  }
+  if (of_masks.size() != 1 || others.size() != 1 || !names_container(*others.begin())) return "";
+  return "the files in " + *of_masks.begin() +
+         "/ do not look like masks of the images; if they are, add --per pixel";
+}
+
 }  // namespace
 
 LabelSurvey::LabelSurvey(const std::filesystem::path& folder, const std::vector<std::string>& files,
@@ -351,11 +364,9 @@ FolderSurvey LabelSurvey::without_sources(const FolderClasses& folders) const {
   }
   std::set<std::string> classes;
   for (const auto& [image, name] : folders.class_of) classes.insert(name);
-  const auto of_masks = std::ranges::find_if(classes, names_mask_clearly);
-  if (scope_.trains && sign.empty() && classes.size() == 2 && of_masks != classes.end() &&
-      std::ranges::any_of(classes, names_container)) {
-    found.problem = "the files in " + *of_masks +
-                    "/ do not look like masks of the images; if they are, add --per pixel";
+  const std::string unlike_masks = scope_.trains && sign.empty() ? doubt_about_masks(all_) : "";
+  if (!unlike_masks.empty() && std::ranges::any_of(classes, names_mask_clearly)) {
+    found.problem = unlike_masks;
     found.readings = folders.readings;
     return found;
   }
@@ -382,7 +393,10 @@ FolderSurvey LabelSurvey::without_sources(const FolderClasses& folders) const {
       scope_.trains && sign.empty() ? ask_about_names(folders.images) : NameQuestion();
   found.readings = std::move(names.readings);
   for (Proposal& reading : found.readings) exclude_unmatched(all_, folders.images, reading);
-  if (sign.empty() && found.readings.empty() && !are_no_classes) return found;
+  if (sign.empty() && found.readings.empty() && !are_no_classes) {
+    found.problem = unlike_masks;
+    return found;
+  }
   if (classes.size() > 1 && (sign.empty() || may_be_classes(folders)))
     found.readings.insert(found.readings.end(), folders.readings.begin(), folders.readings.end());
   found.problem = sign.empty()

@@ -248,7 +248,8 @@ def check_neighbours():
 
 def check_blurred_masks():
     """Masks that look like photographs do not become a class of images."""
-    shutil.copytree("steel", "blurred")
+    for part in "images", "masks":
+        shutil.copytree(f"steel/{part}", f"blurred/{part}")
     for file in Path("blurred/masks").iterdir():
         Image.open(file).convert("L").filter(ImageFilter.GaussianBlur(6)).save(file)
     refused = attempt("auto", "blurred", "-o", "unmade", "--dry-run")
