@@ -11,7 +11,7 @@ from pathlib import Path
 
 from PIL import Image
 
-PICTURES = Path(__file__).resolve().parents[1] / "docs/pictures"
+PICTURES = Path(__file__).resolve().parents[2] / "docs/pictures"
 # The name of a view, and of its picture.
 VIEWS = {
     "start": "workbench-start",
