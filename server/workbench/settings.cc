@@ -15,7 +15,7 @@ bool is_background(const std::string& name) {
   return without_case(name) == "background";
 }
 
-// Its places in a file that nobody has seen would only confuse.
+// Errors lose their line numbers, which refer to a file that the user has never seen.
 Recipe Settings::recipe() const try {
   return parse_recipe(keys_to_toml(keys), "recipe");
 } catch (const Error& error) {

@@ -129,7 +129,8 @@ class StudyMeasuring {
         if (std::ranges::count(known, word) == 0) known.push_back(word);
       }
     }
-    if (!study_.options.positive_median.empty()) known.emplace_back("positive");  // none may be
+    // The word stays valid if no object is positive.
+    if (!study_.options.positive_median.empty()) known.emplace_back("positive");
     for (const std::string& word : study_.options.report) {
       if (std::ranges::count(known, word) == 0)
         throw Error(Errc::usage, spelled("--report") + ": " + is_none_of(word, known));

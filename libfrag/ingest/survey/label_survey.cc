@@ -163,7 +163,7 @@ std::vector<std::string> LabelSurvey::masks_beside() const {
         return file.find('/') != std::string::npos && is_named(file.substr(0, file.find('/')));
       });
     };
-    // So is one whose masks have images of their own.
+    // A neighbour whose masks have images of their own is another project too.
     if (has_folder(names_container) && has_folder(names_mask)) continue;
     for (const std::string& file : files) {
       if (!is_of_predict(file))
