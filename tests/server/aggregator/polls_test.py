@@ -83,8 +83,11 @@ def main():
         try:
             port = aggregator.port
             sessions = join(port, "w", idle + busy)
-            # Every worker gets a part, and `busy` results close a round.
-            call(port, "POST", "/v1/jobs", job(idle + busy, 2, busy / (idle + busy), 600.0))
+            # Every worker gets a part, and `busy` results close a round. The other parts stay with
+            # their workers however slow this machine is, so that the polls have to wait.
+            patient = {"repeat_after": 0, "deadline_s": 600}
+            wanted = job(idle + busy, 2, busy / (idle + busy), 600.0) | patient
+            call(port, "POST", "/v1/jobs", wanted)
             call(port, "PUT", "/v1/jobs/1/weights", weights_file(NUMBERS))
             leases = [call(port, "POST", "/v1/tasks", {"wait_s": 5}, session)["lease"]
                       for session in sessions]
