@@ -2,7 +2,7 @@
 #
 # Each folder of libfrag/, server/ and trainer/ is a library; docs/explanation/architecture.md says
 # what it does. FRAG_TRAINER=OFF builds all but fragtrain, and needs no LibTorch.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(libfrag VERSION 0.7.0 LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
@@ -10,12 +10,18 @@ if(DEFINED ENV{FRAG_CONDA})
   include(FragConda)
 endif()
 
+if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "libfrag needs GCC 16 or later, but ${CMAKE_CXX_COMPILER} is "
+                      "${CMAKE_CXX_COMPILER_VERSION}. Remove ${CMAKE_BINARY_DIR}, and then name a "
+                      "newer one in CXX, or put conda/run before the command.")
+endif()
+
 # CI's compiler gives no warning, so there a warning can be an error for everybody. ./quickstart and
 # ./check then need no separate builds. Other compilers have warnings that we have not seen.
 cmake_host_system_information(RESULT system QUERY DISTRIB_ID DISTRIB_VERSION_ID OS_PLATFORM)
 set(FRAG_TESTED_COMPILER OFF)
 if("${system};${CMAKE_CXX_COMPILER_ID};${CMAKE_CXX_COMPILER_VERSION}" MATCHES
-   "^debian;12;x86_64;GNU;12[.]")
+   "^debian;12;x86_64;GNU;16[.]")
   set(FRAG_TESTED_COMPILER ON)
 endif()
 
@@ -30,6 +36,12 @@ set(FRAG_SANITIZE "" CACHE STRING "Sanitizers, for example address,undefined or 
 
 if(FRAG_FUZZERS AND NOT FRAG_TRAINER)
   message(FATAL_ERROR "FRAG_FUZZERS needs FRAG_TRAINER, since some parsers belong to the trainer.")
+endif()
+
+if(FRAG_TESTS OR FRAG_BENCHMARKS OR FRAG_FUZZERS)
+  # Tests run in the Python that has Debian's numpy, OpenCV and torch, so the package must fit it.
+  find_program(FRAG_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
+  set(Python3_EXECUTABLE ${FRAG_PYTHON} CACHE FILEPATH "Python of the package")
 endif()
 
 include(GNUInstallDirs)

@@ -2,9 +2,10 @@
 #
 # Language level, warnings and sanitizers: the INTERFACE target frag_options, which all targets of
 # the project link privately.
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # we have none, and a scanned file leaves the unity build
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/${CMAKE_INSTALL_BINDIR})
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE Release)
@@ -35,10 +36,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # g++ reports false overlaps and overflows in the standard library, as in GCC bug 105651.
   target_compile_options(frag_options INTERFACE
     -Wno-restrict -Wno-stringop-overflow -Wno-array-bounds)
-  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-    # It suspects every function that takes a temporary, such as a key, and returns a reference.
-    target_compile_options(frag_options INTERFACE -Wno-dangling-reference)
-  endif()
+  # It suspects every function that takes a temporary, such as a key, and returns a reference.
+  target_compile_options(frag_options INTERFACE -Wno-dangling-reference)
 endif()
 target_include_directories(frag_options INTERFACE
   ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/libfrag/include)

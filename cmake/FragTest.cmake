@@ -25,8 +25,6 @@ else()
   set(FRAG_CATCH_WARNING UnmatchedTestSpec)
   include_directories(SYSTEM ${CMAKE_SOURCE_DIR}/tests/support/catch2_3)
 endif()
-# The Python that has Debian's numpy and OpenCV.
-find_program(FRAG_PYTHON python3 PATHS /usr/bin NO_DEFAULT_PATH REQUIRED)
 # Real images that come with scikit-image.
 execute_process(OUTPUT_VARIABLE skimage ERROR_QUIET COMMAND ${FRAG_PYTHON} -c
   "import importlib.util as u; print(*u.find_spec('skimage').submodule_search_locations, end='')")

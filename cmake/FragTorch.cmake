@@ -19,7 +19,7 @@ if(NOT FRAG_TORCH)
     get_target_property(options torch INTERFACE_COMPILE_OPTIONS)
     list(FILTER options EXCLUDE REGEX "^-D_GLIBCXX_USE_CXX11_ABI=1$|NOTFOUND$")
     set_property(TARGET torch PROPERTY INTERFACE_COMPILE_OPTIONS ${options})
-    # LibTorch 1.13 uses vector<IValue> before it defines IValue. In C++20, clang rejects that.
+    # LibTorch 1.13 uses vector<IValue> before it defines IValue. Clang rejects that.
     target_compile_options(torch INTERFACE $<$<CXX_COMPILER_ID:Clang>:-includeATen/core/ivalue.h>)
   endif()
   # oneDNN's own CMake file would also ask for OpenCL and OpenMP.

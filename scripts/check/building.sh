@@ -6,12 +6,20 @@ root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
 source "$root/scripts/check/steps.sh"
 export FRAG_OTHERS=${FRAG_OTHERS:-${XDG_CACHE_HOME:-$HOME/.cache}/libfrag/others}
 
-# choose_packages PART...: prints "debian" if ./install-packages can provide these parts, otherwise
-# "conda". FRAG_PACKAGES overrides that.
+# Whether the machine has the compiler and the CMake that CMakeLists.txt requires.
+has_toolchain() {
+  local compiler cmake
+  compiler=$(${CXX:-c++} -dumpversion) && read -r _ _ cmake < <(cmake --version) &&
+    sort -CV <<<$'16\n'"$compiler" && sort -CV <<<$'4.4\n'"$cmake"
+} 2>/dev/null
+
+# choose_packages PART...: prints "debian" if the machine has that toolchain and ./install-packages
+# can provide these parts, otherwise "conda". FRAG_PACKAGES overrides that.
 choose_packages() {
   case ${FRAG_PACKAGES:-} in
     debian | conda) echo "$FRAG_PACKAGES" ;;
-    "") if [[ -z ${FRAG_CONDA:-} ]] && "$root/install-packages" --dry-run "$@" 2>/dev/null; then
+    "") if [[ -z ${FRAG_CONDA:-} ]] && has_toolchain &&
+          "$root/install-packages" --dry-run "$@" 2>/dev/null; then
           echo debian
         else
           echo conda
@@ -29,7 +37,8 @@ install_packages() {
   if [[ $packages == debian ]]; then
     step "Installing Debian's packages" "$builds/packages.log" "$root/install-packages" "$@"
   else
-    echo "This build uses conda-forge's packages. To install Debian's, be root on Debian 12 or 13."
+    echo "This build uses conda-forge's packages."
+    echo "To use Debian's, be root on Debian 12 or 13, with GCC 16 and CMake 4.4 on the PATH."
     echo "The first run downloads 0.8 GB, and fills 4 GB in ${XDG_CACHE_HOME:-~/.cache}/libfrag."
     step "Installing conda-forge's packages" "$builds/packages.log" with_packages true
   fi

@@ -4,7 +4,7 @@
 set(commands command_invite command_replay command_token main)
 frag_library(server/aggregator
   USES libfrag/rounds libfrag/secure_aggregation server/access
-  LIBRARIES SQLite::SQLite3
+  LIBRARIES SQLite3::SQLite3
   DEFINITIONS ${FRAG_VERSION_MACRO}
   WITHOUT ${commands})
 frag_embed(server_aggregator aggregator_page_files

@@ -14,7 +14,7 @@ def names_in(path, pattern):
 installed = names_in("install-packages", r"^build=\((.*?)^\)")
 installed |= names_in("install-packages", r"^build_trainer=\((.*?)\)")
 needed = names_in("debian/control", r"help2man,\n(.*?)\n\n")
-assert needed == installed - {"g++", "ccache"}, needed ^ installed
+assert needed == installed - {"binutils", "libc6-dev", "ccache"}, needed ^ installed
 
 released = names_in("CMakeLists.txt", r"project\(libfrag VERSION (\S+)")
 packaged = names_in("debian/changelog", r"\Alibfrag \((\S+)\)")

@@ -6,7 +6,7 @@ cmake --install "$(dirname "$FRAG_BIN_DIR")" --prefix "$work/usr" --component de
   >install.out
 mkdir outside && cd outside
 cat >CMakeLists.txt <<'END'
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(outside LANGUAGES CXX)
 find_package(libfrag REQUIRED)
 add_executable(outside main.cc)

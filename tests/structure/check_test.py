@@ -27,7 +27,7 @@ PROJECT = {
     "tests/programs/mirror_test.sh": "",
     "tests/programs/long_test.sh": "",
     "tests/programs/outside_test.sh": "",
-    "CMakeLists.txt": """cmake_minimum_required(VERSION 3.25)
+    "CMakeLists.txt": """cmake_minimum_required(VERSION 4.4)
 project(small NONE)
 enable_testing()
 add_custom_target(product ALL COMMAND ${CMAKE_COMMAND} -E touch product.built)
@@ -163,6 +163,24 @@ def test_skips():
     assert ": low\n  the cause\n" in run("./check", status=1)
 
 
+def test_older_tools():
+    """Debian's packages are of no use without a compiler and a CMake that are new enough."""
+    Path("tools").mkdir()
+    path = f"{os.path.abspath('tools')}:{os.environ['PATH']}"
+    choose = ("bash", "-c", "source scripts/check/building.sh; choose_packages --build")
+    for compiler, cmake, chosen in [
+        ("16", "4.4.0", "debian"),
+        ("17.1.0", "4.10.1", "debian"),
+        ("12", "4.4.0", "conda"),
+        ("9.4.0", "4.4.0", "conda"),
+        ("16", "3.25.1", "conda"),
+    ]:
+        for name, answer in (("c++", compiler), ("cmake", f"cmake version {cmake}")):
+            Path("tools", name).write_text(f"#!/bin/sh\necho {answer}\n")
+            Path("tools", name).chmod(0o755)
+        assert run(*choose, PATH=path, CXX="").strip() == chosen, (compiler, cmake)
+
+
 def test_other_systems():
     """Without Debian's packages and without conda, both commands say how to get micromamba."""
     Path("install-packages").write_text("#!/bin/sh\nexit 1\n")
@@ -181,7 +199,8 @@ def test_missing_programs():
     """./quickstart names them before it compiles, which fails here for lack of CMake."""
     Path("install-packages").write_text(PROJECT["install-packages"])
     Path("bin/env").symlink_to(shutil.which("env"))
-    said = run("./quickstart", status=1, PATH=os.path.abspath("bin")).split("Building the")[0]
+    said = run("./quickstart", status=1, PATH=os.path.abspath("bin"), FRAG_PACKAGES="debian")
+    said = said.split("Building the")[0]
     assert "util-linux" in said and "Landlock" in said, said
     assert ("nginx-light" in said) != Path("/usr/sbin/nginx").exists(), said
 
@@ -202,6 +221,7 @@ with tempfile.TemporaryDirectory() as folder:
     test_ci()
     test_steps()
     test_skips()
+    test_older_tools()
     test_other_systems()
     test_missing_programs()
     test_archives()

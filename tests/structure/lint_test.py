@@ -22,7 +22,7 @@ def functions(word, count=20):
 
 # Each source has a fault. The analyzer finds that of share() only from a caller.
 OLD = {
-    "CMakeLists.txt": "cmake_minimum_required(VERSION 3.25)\nproject(small CXX)\n"
+    "CMakeLists.txt": "cmake_minimum_required(VERSION 4.4)\nproject(small CXX)\n"
     "file(GLOB sources CONFIGURE_DEPENDS src/*.cc)\nadd_library(small ${sources})\n"
     "target_include_directories(small PRIVATE .)\n"
     "target_compile_options(small PRIVATE -Wshadow)\n",

@@ -76,7 +76,7 @@ LIBRARIES = {
     "pugixml::pugixml": r"pugixml\.hpp$",
     "pybind11": r"pybind11/",
     "simdjson::simdjson": r"simdjson\.h$",
-    "SQLite::SQLite3": r"sqlite3\.h$",
+    "SQLite3::SQLite3": r"sqlite3\.h$",
     "TBB::tbb": r"(oneapi/)?tbb/",
     "tomlplusplus::tomlplusplus": r"toml\+\+/",
 }

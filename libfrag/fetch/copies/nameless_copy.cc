@@ -117,8 +117,9 @@ void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedS
     if (is_new)
       file->second = tables.in_place.empty() ? store_again(dataset, source, store) : row.file;
     row.file = file->second;
-    if (options.mask_classes.empty()) row.mask.reset();
-    if (row.mask)
+    if (options.mask_classes.empty())
+      row.mask.reset();
+    else if (row.mask)
       store.add(dataset.read_mask_file(source), lower_extension(row.mask->file.name),
                 row.mask->file);
     row.name = "image" + std::to_string(tables.sources.size());
