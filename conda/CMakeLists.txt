@@ -3,7 +3,7 @@
 # The libraries that conda-forge lacks, from the archives of Debian's source packages. conda/run
 # installs them into its environment. Each is one file of C, so their own builds, which need more
 # tools, are not used. The scripts of the servers' pages come from their makers' packages for npm.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(libfrag_libraries LANGUAGES C)
 
 function(unpack_checked archive digest)

@@ -7,11 +7,11 @@ channels:
   - nodefaults
 dependencies:
   # Compiling, for systems with glibc 2.28 or later
-  - gcc=14
-  - gxx=14
+  - gcc=16
+  - gxx=16
   - binutils
   - sysroot_linux-64=2.28
-  - cmake
+  - cmake>=4.4
   - ninja
   - make
   - pkg-config
@@ -30,7 +30,7 @@ dependencies:
   - libdeflate
   - libhwy
   - libjpeg-turbo
-  - libopencv=4.*=headless*
+  - libopencv=4.*
   - libpng
   - libtiff
   - libvips
@@ -45,7 +45,7 @@ dependencies:
   - libsqlite
   - nginx
   # Its npm gets the scripts of the servers' pages
-  - nodejs
+  - nodejs>=26
   # Networks
   - libprotobuf
   - onnx
@@ -65,7 +65,7 @@ dependencies:
   - numpy
   - py-opencv
   - pybind11
-  - python=3.12
+  - python=3.14
   - scikit-image
   - tifffile
   - torchvision
