@@ -177,8 +177,7 @@ Int8 int8_support() {
   if (kPacksWeights && __builtin_cpu_supports("avx2")) {
     const bool lacks_vnni =
         __builtin_cpu_supports("avx512bw") && !__builtin_cpu_supports("avx512vnni");
-    // Clang 14 cannot ask for AMX. Intel's processors with bfloat16 have it, except Cooper Lake.
-    const bool has_amx = __builtin_cpu_is("intel") && __builtin_cpu_supports("avx512bf16");
+    const bool has_amx = __builtin_cpu_supports("amx-int8");
     return lacks_vnni || has_amx ? Int8::possible : Int8::fastest;
   }
 #endif
