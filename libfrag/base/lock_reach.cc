@@ -42,7 +42,7 @@ std::string doubt_about_locks(const std::filesystem::path& folder, std::string_v
   if ((type == "fuse" || type.starts_with("fuse.")) && type != "fuse.fuse-overlayfs")
     return "it is mounted with FUSE, which may keep locks to itself";
   const std::vector<std::string> shared{"nfs", "nfs4", "cifs", "smb3", "ceph", "lustre", "gpfs"};
-  if (std::ranges::count(shared, type) == 0) return {};
+  if (!std::ranges::contains(shared, type)) return {};
   for (const std::string& option : split_text(options, ',')) {
     if (option == "nolock" || option == "nobrl" || option == "local_lock=all" ||
         option == "local_lock=flock" || option == "localflock" || option == "noflock")

@@ -68,7 +68,7 @@ Command& add_trainer_command(Command& program, const std::string& name, std::str
 void pass_on_trainer_commands(Command& program, const std::vector<std::string>& kept,
                               const std::function<std::string()>& find_program) {
   for (const auto& [name, summary] : kTrainerCommands) {
-    if (std::ranges::count(kept, name) == 0)
+    if (!std::ranges::contains(kept, name))
       program.command(std::string(name), summary, "").pass_on(find_program);
   }
 }

@@ -77,7 +77,7 @@ void link_version(const DatasetFolder& dataset, const fs::path& folder) {
 }  // namespace
 
 bool History::has(const std::string& id) const {
-  return std::ranges::find(ancestors, id) != ancestors.end();
+  return std::ranges::contains(ancestors, id);
 }
 
 History history_of(const std::string& dataset_json) {

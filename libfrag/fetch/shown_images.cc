@@ -38,7 +38,7 @@ std::optional<std::pair<std::string, ShownImages::Entry>> entry_in(const std::st
   const auto [file, marks, image, bytes] =
       json_get<std::array<std::string, 4>>(json, "line", list.string());
   const fs::path name = file;
-  if (name.is_absolute() || !name.has_filename() || std::ranges::count(name, "..") > 0)
+  if (name.is_absolute() || !name.has_filename() || std::ranges::contains(name, ".."))
     throw Error(Errc::bad_input, list.string() + " names a file outside its folder");
   return std::pair(file, ShownImages::Entry{marks, image, bytes});
 }

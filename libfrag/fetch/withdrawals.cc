@@ -74,7 +74,7 @@ RowsOfResult remove_rows_of_result(const fs::path& record, const Marks& marks, b
 void tell_loss_in_study(const fs::path& record) {
   Json json = parse_json(read_file(record), record.string());
   Json& warnings = json["warnings"];
-  if (std::ranges::count(warnings, Json(kLossOfStudy)) == 0) warnings.push_back(kLossOfStudy);
+  if (!std::ranges::contains(warnings, Json(kLossOfStudy))) warnings.push_back(kLossOfStudy);
   write_file_atomic(record, json_text(json) + "\n");
 }
 

@@ -13,7 +13,7 @@ namespace frag {
 void check_how(const std::string& how, const std::string& what) {
   const std::vector<std::string> known{kChosenImage, kAcceptedProposal, kRandomSample,
                                        kReviewedPrediction};
-  if (how.empty() || std::ranges::count(known, how) > 0) return;
+  if (how.empty() || std::ranges::contains(known, how)) return;
   throw Error(Errc::bad_input, what + ": " + is_none_of(how, known));
 }
 

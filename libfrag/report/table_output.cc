@@ -21,7 +21,7 @@ std::string with_tabs(std::string_view lines) {
       cell += letter;
       continue;
     }
-    text += cell.starts_with('"') || cell.find('\t') == std::string::npos ? cell : '"' + cell + '"';
+    text += cell.starts_with('"') || !cell.contains('\t') ? cell : '"' + cell + '"';
     text += letter == ',' ? '\t' : letter;
     cell.clear();
   }
@@ -33,7 +33,7 @@ std::string with_tabs(std::string_view lines) {
 TableOutput::TableOutput(const std::filesystem::path& path)
     : extension_(lower_extension(path.string())), file_(path) {
   constexpr std::array kOtherTables{".xls", ".xlsm", ".xlsb", ".ods", ".numbers", ".parquet"};
-  if (std::ranges::count(kOtherTables, extension_) > 0)
+  if (std::ranges::contains(kOtherTables, extension_))
     throw Error(
         Errc::usage,
         path.string() + ": this format cannot be written; end the name with .csv, .tsv or .xlsx");

@@ -22,7 +22,7 @@ bool is_column_of_names(std::string_view title) {
   constexpr std::array kTitles{"image",  "source", "path",     "name",      "id",
                                "result", "group",  "specimen", "condition", "reference",
                                "class",  "label",  "predicted"};
-  return std::ranges::count(kTitles, title) > 0;
+  return std::ranges::contains(kTitles, title);
 }
 
 std::string letters_of_column(std::size_t column) {

@@ -29,7 +29,7 @@ void add_needs_of_training(const JobSpec& job, Abilities& needs) {
 }  // namespace
 
 bool has_ability(const Abilities& worker, std::string_view ability) {
-  return std::ranges::find(worker, ability) != worker.end();
+  return std::ranges::contains(worker, ability);
 }
 
 bool runs_calls(const Abilities& worker) {

@@ -52,7 +52,7 @@ Call call_from_json(const Json& json) {
 }  // namespace
 
 bool Terms::has(const std::string& site) const {
-  return std::ranges::find(sites, site) != sites.end();
+  return std::ranges::contains(sites, site);
 }
 
 std::size_t Terms::place_of(const std::string& site) const {

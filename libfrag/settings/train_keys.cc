@@ -330,8 +330,7 @@ Json write_train_keys(const TrainSpec& spec, std::span<const std::string_view> a
     Json value = key.value.write(spec);
     const bool matters =
         key.applies != nullptr ? key.applies(spec) : value != key.value.write(TrainSpec());
-    if (matters || std::ranges::find(always, key.name) != always.end())
-      json[key.name] = std::move(value);
+    if (matters || std::ranges::contains(always, key.name)) json[key.name] = std::move(value);
   }
   return json;
 }

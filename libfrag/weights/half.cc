@@ -16,9 +16,8 @@ constexpr std::uint32_t kSmallestNormal = 0x38800000;  // 2^-14, the smallest no
 constexpr std::uint32_t kBeyond = 0x47800000;          // 2^16, above every finite half
 constexpr std::uint32_t kSubnormalUnit = 126u << 23;   // 1/2, whose last bit is worth 2^-24
 
-// Not done with _Float16: clang 14 does not have it on x86-64, and g++ 12 calls a function for each
-// number, which takes 26 to 42 times as long. There are no branches, so that the compiler can
-// vectorise the loops.
+// Not done with _Float16: without F16C, the compiler calls a function for each number. There are no
+// branches, so that it can vectorise the loops.
 inline std::uint32_t widen(std::uint16_t half) {
   const std::uint32_t magnitude = half & 0x7fffu;
   const std::uint32_t normal = (magnitude << kShift) + kRebias;

@@ -9,8 +9,7 @@
 namespace frag {
 
 std::string PublicAddress::text() const {
-  return (host.find(':') == std::string::npos ? host : "[" + host + "]") + ":" +
-         std::to_string(port);
+  return (host.contains(':') ? "[" + host + "]" : host) + ":" + std::to_string(port);
 }
 
 PublicAddress parse_public_address(const std::string& text) {

@@ -66,9 +66,8 @@ std::string nginx_user() {
 // Without -e, which 1.18 lacks, nginx may first complain about its built-in log. That is harmless.
 std::string nginx_complaint(const std::string& log) {
   for (const std::string& line : split_text(log, '\n')) {
-    if (!line.empty() && line.find("[notice]") == std::string::npos &&
-        line.find(", client: ") == std::string::npos &&
-        line.find("could not open error log") == std::string::npos)
+    if (!line.empty() && !line.contains("[notice]") && !line.contains(", client: ") &&
+        !line.contains("could not open error log"))
       return line;
   }
   return "";
@@ -119,9 +118,9 @@ void TlsFront::require_running() {
   if (!status) return;
   const std::string said = nginx_complaint(nginx_->output());
   std::string text = "nginx has ended with status " + std::to_string(*status);
-  if (said.find("bind()") == std::string::npos) {
+  if (!said.contains("bind()")) {
     text += "; run the same command to resume";
-  } else if (said.find("(13:") == std::string::npos) {
+  } else if (!said.contains("(13:")) {
     text += "; is its port free? End the program that has it, or forward it to --tls-port PORT";
   } else {
     text +=

@@ -81,8 +81,7 @@ Assistant::Assistant(std::filesystem::path folder, std::string name)
 Assistant::~Assistant() = default;
 
 Json Assistant::ask(const AssistantPlan& plan, const std::string& line) {
-  if (line.find('\n') != std::string::npos)
-    throw Error(Errc::bad_input, "a name has a line break; rename it");
+  if (line.contains('\n')) throw Error(Errc::bad_input, "a name has a line break; rename it");
   const std::lock_guard lock(mutex_);
   const std::filesystem::path log = folder_ / (name_ + ".log");
   std::string inputs = plan.inputs + Json(plan.command).dump();

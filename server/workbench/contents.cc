@@ -79,7 +79,7 @@ std::string Contents::of(const fs::path& file) {
 
 std::string file_of_entry(const fs::path& root, const std::string& entry) {
   std::error_code absent;
-  if (entry.find('#') == std::string::npos || fs::exists(root / entry, absent)) return entry;
+  if (!entry.contains('#') || fs::exists(root / entry, absent)) return entry;
   const std::string boxed = without_page(entry);
   const std::size_t at = boxed.rfind('#');
   return boxed.find(',', at) == std::string::npos ? boxed : boxed.substr(0, at);

@@ -21,7 +21,7 @@ namespace fs = std::filesystem;
 bool is_measurement(const std::string& title) {
   constexpr std::array kOthers{"image", "group", "object",       "class",
                                "x",     "y",     "touches_edge", "weight"};
-  return std::ranges::count(kOthers, title) == 0;
+  return !std::ranges::contains(kOthers, title);
 }
 
 }  // namespace
@@ -36,7 +36,7 @@ Json column_of_objects(const Project& project, int result, const std::string& co
   std::erase_if(titles, [](const std::string& title) { return !is_measurement(title); });
   std::map<std::string, std::vector<double>> images;
   if (!column.empty()) {
-    if (std::ranges::count(titles, column) == 0)
+    if (!std::ranges::contains(titles, column))
       throw http::HttpError(404, is_none_of(column, titles));
     read_csv(read_file(file, kMaxTableBytes), kObjectTable, [&](const CsvRow& row) {
       const std::optional number = parse_integer(row.fields[kOfNumber]);

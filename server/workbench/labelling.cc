@@ -67,7 +67,7 @@ Json Labelling::state() {
   Json rows = Json::array();
   for (const auto& [name, label] : labels.history()) {
     rows.push_back({{"name", name}, {"class", label.class_name}, {"how", label.how}});
-    if (!label.class_name.empty() && std::ranges::count(sorted, label.class_name) == 0)
+    if (!label.class_name.empty() && !std::ranges::contains(sorted, label.class_name))
       sorted.push_back(label.class_name);
   }
   Json colours = classes.colours(sorted);

@@ -46,7 +46,7 @@ void name_point(Project& project, const std::filesystem::path& file, int point,
   auto names = json_get<std::vector<std::string>>(read_json(file.parent_path() / kPointAnswers),
                                                   "classes", "the points");
   names.insert(names.end(), {"other", "?"});
-  if (!name.empty() && std::ranges::count(names, name) == 0)
+  if (!name.empty() && !std::ranges::contains(names, name))
     throw http::HttpError(400, is_none_of(name, names));
   NamedRows table(file, {"point", "x", "y", "class"}, project.with_author({}));
   const auto row = std::ranges::find_if(table.rows, [&](const NamedRows::Row& one) {

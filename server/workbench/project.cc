@@ -37,8 +37,7 @@ void require_own_places(const Settings& settings) {
 }  // namespace
 
 void require_own_place(const std::string& path) {
-  if (path.starts_with('/') || path.find("..") != std::string::npos ||
-      path.find("=/") != std::string::npos || path.find("|/") != std::string::npos)
+  if (path.starts_with('/') || path.contains("..") || path.contains("=/") || path.contains("|/"))
     throw http::HttpError(403, in_quotes(printable(path)) + " leads out of the project");
 }
 
@@ -131,7 +130,7 @@ void Project::save(const Settings& settings) {
 fs::path below(const fs::path& folder, const std::string& name) {
   if (name == ".") return folder;
   const auto is_odd = [](const std::string& part) { return part.empty() || part.front() == '.'; };
-  if (name.find('\0') != std::string::npos || std::ranges::any_of(split_text(name, '/'), is_odd))
+  if (name.contains('\0') || std::ranges::any_of(split_text(name, '/'), is_odd))
     throw http::HttpError(
         400, in_quotes(printable(name)) + " is hidden, or leads out of its folder; rename it");
   return folder / name;

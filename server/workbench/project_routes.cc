@@ -62,7 +62,7 @@ Json task_json(const Project& project, const Tasks& tasks) {
 void start_task(Project& project, Tasks& tasks, const Json& asked, const std::string& person) {
   const std::vector<std::string> kinds{"train", "open", "test", "classify", "study", "export"};
   const auto kind = json_get<std::string>(asked, "do", "task");
-  if (std::ranges::count(kinds, kind) == 0) throw http::HttpError(400, is_none_of(kind, kinds));
+  if (!std::ranges::contains(kinds, kind)) throw http::HttpError(400, is_none_of(kind, kinds));
   tasks.start(
       [&] {
         const int used = highest_in_results(project, "model");

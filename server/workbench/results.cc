@@ -82,7 +82,7 @@ void add_options_of_scope(const Json& asked, const fs::path& folder, Words& word
   const Words keys(kKeysOfReading.begin(), kKeysOfReading.end());
   for (const auto& [key, text] :
        json_get_or(asked, "reading", std::map<std::string, std::string>(), "task")) {
-    if (std::ranges::count(keys, key) == 0) throw http::HttpError(400, is_none_of(key, keys));
+    if (!std::ranges::contains(keys, key)) throw http::HttpError(400, is_none_of(key, keys));
     if (!text.empty()) words.emplace_back("--" + key + "=").append(text);
   }
   if (const double size = json_get_or(asked, "default_pixel_size", 0.0, "task");
@@ -258,7 +258,7 @@ Json outlines_by_model(Project& project, Json asked) {
 Json options_of_reading() {
   Json options = Json::array();
   for (const RecipeKey& key : recipe_keys()) {
-    if (std::ranges::count(kKeysOfReading, key.name) > 0)
+    if (std::ranges::contains(kKeysOfReading, key.name))
       options.push_back({{"key", key.name}, {"help", key.help}});
   }
   return options;

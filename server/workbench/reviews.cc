@@ -135,7 +135,7 @@ void review_predictions(Project& project, int result, const Json& reviews,
     named.push_back(name);
   NamedRows table = read_reviews(project);
   for (const NamedRows::Row& row : table.rows) {
-    if (std::ranges::count(classes, table.cell(row, "class")) == 0)
+    if (!std::ranges::contains(classes, table.cell(row, "class")))
       classes.push_back(table.cell(row, "class"));
   }
   std::vector<std::string> added;
@@ -152,9 +152,9 @@ void review_predictions(Project& project, int result, const Json& reviews,
       name = checked_class(name);
       for (auto* names : {&classes, &named, &added}) names->push_back(name);
     }
-    if (std::ranges::count(classes, name) == 0)
+    if (!std::ranges::contains(classes, name))
       throw http::HttpError(400, is_none_of(name, classes));
-    if (project.settings().own == kOwnImages && std::ranges::count(named, name) == 0) {
+    if (project.settings().own == kOwnImages && !std::ranges::contains(named, name)) {
       throw http::HttpError(409, "your labels have no class " + in_quotes(name) +
                                      " now; train again and repeat this result, or add that class "
                                      "under Labels");
@@ -247,7 +247,7 @@ fs::path apply_reviews(Project& project, const Settings& settings, SourceScan& s
       entry.others.resize(scan.other_columns.size());
       if (has_splits) entry.split = "train";
     } else if (!entry.class_name.empty() &&
-               std::ranges::count(settings.ignored, entry.class_name) == 0) {
+               !std::ranges::contains(settings.ignored, entry.class_name)) {
       // Its label stays. If that was given on this page, the prediction was seen before.
       if (!settings.own.empty()) history[entry.name] = {entry.class_name, "", kReviewedPrediction};
       continue;

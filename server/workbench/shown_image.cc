@@ -93,7 +93,7 @@ void ShownImage::name_channels(bool is_joined) {
   }
   const bool are_many = std::ssize(names) > kMostChannels && !taken_.empty();
   for (std::size_t i = 0; i < names.size() && std::ssize(channels_) < kMostChannels; ++i) {
-    if (are_many && std::ranges::count(taken_, i) == 0) continue;
+    if (are_many && !std::ranges::contains(taken_, i)) continue;
     const std::string label = one_line(
         RE2::PartialMatch(looks[i].label, kNoLabel) ? names[i] : looks[i].label, kLongestLabel);
     channels_.push_back({printable(names[i]), label,
@@ -128,7 +128,7 @@ Image ShownImage::in_colours(const Image& levels, Brightness brightness) const {
   brightness.resize(channels_.size(), 1);
   std::vector<std::size_t> shown;
   for (std::size_t i = 0; i < channels_.size(); ++i) {
-    if (is_usual ? taken_.empty() || std::ranges::count(taken_, channels_[i].number) > 0
+    if (is_usual ? taken_.empty() || std::ranges::contains(taken_, channels_[i].number)
                  : brightness[i] > 0)
       shown.push_back(i);
   }

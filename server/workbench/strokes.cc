@@ -264,7 +264,7 @@ std::vector<std::string> follow_strokes(Project& project, const std::string& fol
     if (!fs::exists(mask_of_strokes(project, image)) ||
         (!is_inside && table.cell(*rows[i], "measured").empty()))
       continue;
-    if (is_inside ? fs::exists(project.root() / image) : std::ranges::count(measured, image) > 0) {
+    if (is_inside ? fs::exists(project.root() / image) : std::ranges::contains(measured, image)) {
       painted.push_back(image);
     } else {
       notes.push_back("not applied: the strokes on " + image + ", which is not here");

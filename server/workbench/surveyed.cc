@@ -88,7 +88,7 @@ Json labels_for_masks(const std::filesystem::path& images, Json keys, const std:
     proposed.assign(1, {"values", "dark=0-127,bright=128-"});
   }
   for (const KeyText& key : proposed) {
-    if (std::ranges::count(kLabelOptions, key.first) > 0) stated.push_back(key);
+    if (std::ranges::contains(kLabelOptions, key.first)) stated.push_back(key);
   }
   return to_json(with_keys({}, stated).labels);
 }

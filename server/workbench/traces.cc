@@ -107,7 +107,7 @@ class FileLayout {
       for (const std::string& file : row.channels)
         channels.insert(below_root(settings_.folder, file));
       std::erase_if(channels, [](const std::string& name) {
-        return name.starts_with('/') || name.find("..") != std::string::npos;
+        return name.starts_with('/') || name.contains("..");
       });
       if (std::ranges::any_of(channels, is_named)) found.merge(channels);
     }

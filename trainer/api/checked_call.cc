@@ -18,7 +18,7 @@ namespace frag::trainer {
 
 void require_choice(const char* option, const std::string& value,
                     const std::vector<std::string>& choices) {
-  if (std::ranges::count(choices, value) == 0)
+  if (!std::ranges::contains(choices, value))
     throw Error(Errc::usage, spelled(option) + ": " + is_none_of(value, choices));
 }
 

@@ -143,7 +143,7 @@ void ObjectOutput::finish() {
     for (std::size_t row = 0; row < table.shapes.regions.size(); ++row) {
       const ConnectedRegion& one = table.shapes.regions[row];
       const std::string& name = card_.classes[one.number];
-      if (std::ranges::count(options_.leave_out, name) > 0) continue;
+      if (std::ranges::contains(options_.leave_out, name)) continue;
       cells = {image.name, image.group, std::to_string(one.object), name};
       for (const double value : columns.row_of(table, row, image.place))
         cells.push_back(cell_of_number(value));

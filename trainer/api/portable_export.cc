@@ -40,7 +40,7 @@ std::string credits_in_words(const ExportOptions& options) {
     if (name.empty() || name.find_first_of("/\\") != std::string::npos)
       throw Error(Errc::usage, "give " + spelled("--author") + " a name without slashes");
   }
-  if (!licence.empty() && std::ranges::count(kUsual, licence) == 0) {
+  if (!licence.empty() && !std::ranges::contains(kUsual, licence)) {
     tell_warning("hosts refuse the package unless SPDX spells its licence exactly as \"" + licence +
                  "\"; usual ones are " + join({kUsual.begin(), kUsual.end()}, ", "));
   }

@@ -34,7 +34,7 @@ void warn_of_options_for_other_input(const PredictInput& input, const PredictOpt
 
 void read_otherwise(const PredictInput& input, const RecipeKeys& keys, PictureRules& rules) {
   for (const auto& [key, value] : keys) {
-    if (std::ranges::count(kKeysOfReading, key) == 0)
+    if (!std::ranges::contains(kKeysOfReading, key))
       throw Error(
           Errc::usage,
           "a prediction takes the keys channels, page, range, crop and contrast, but not " + key);
@@ -116,7 +116,7 @@ Notice withdrawn_notice() {
 Notice for_prediction(Notice reason) {
   const std::vector<Remedy::Setting>& settings = reason.remedy.settings;
   if (settings.empty() || settings.front().option == "pixel-size") return reason;
-  if (std::ranges::count(kKeysOfReading, settings.front().option) > 0) {
+  if (std::ranges::contains(kKeysOfReading, settings.front().option)) {
     constexpr std::string_view kCut = "cut with";
     if (reason.remedy.words.starts_with(kCut)) reason.remedy.words.replace(0, kCut.size(), "give");
     return reason;

@@ -72,7 +72,7 @@ void run_count(const CountArguments& arguments) {
   record.shares.resize(named.classes.size());
   const auto& left_out = arguments.left_out.empty() ? record.left_out : arguments.left_out;
   std::vector<std::string> possible = record.classes;
-  if (std::ranges::count(possible, kOtherClass) == 0) possible.emplace_back(kOtherClass);
+  if (!std::ranges::contains(possible, kOtherClass)) possible.emplace_back(kOtherClass);
   const CountedClasses classes(possible, left_out);
   const std::vector<CountedShare> counted = count_shares(record.shares, named.points, classes),
                                   of_whole = count_shares(record.shares, named.points);

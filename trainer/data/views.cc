@@ -84,7 +84,7 @@ std::vector<std::uint64_t> tiles_within(const Tiling& grid, const Tiling& fragme
         within[row * xs.size() + column] = true;
     }
   }
-  if (std::ranges::count(within, true) > 0)
+  if (std::ranges::contains(within, true))
     std::erase_if(all, [&](std::uint64_t number) { return !within[number]; });
   return all;
 }

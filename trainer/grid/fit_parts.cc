@@ -24,7 +24,7 @@ bool travels_back(const fs::path& name) {
   const bool is_of_fold = folder.starts_with("fold") && parse_integer(folder.substr(4));
   constexpr std::array kFiles{"weights.safetensors", "best.safetensors", "run.json", "history.csv",
                               "folds.json"};
-  return (folder.empty() || is_of_fold) && std::ranges::count(kFiles, file) > 0;
+  return (folder.empty() || is_of_fold) && std::ranges::contains(kFiles, file);
 }
 
 Json part_of_run(const SweepRun& run, const std::string& model) {

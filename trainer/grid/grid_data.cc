@@ -32,7 +32,7 @@ GridData::GridData(const std::vector<std::string>& places, const SourceStore& st
   }
   std::vector<CopiedSource> sources;
   for (std::uint32_t i = 0; i < store.catalog().sources().size(); ++i) {
-    if (splits.empty() || std::ranges::count(splits, store.catalog().sources().split(i)) > 0)
+    if (splits.empty() || std::ranges::contains(splits, store.catalog().sources().split(i)))
       sources.push_back({i});
   }
   make_copy(*dataset, sources, std::nullopt, {}, options);

@@ -103,9 +103,7 @@ DeviceChoice choose_device(const std::string& wanted, int turn) {
 // By the text: TorchScript drops the type of an error, and cuBLAS and cuDNN have none for this.
 bool is_gpu_full(const std::exception& error) {
   const std::string_view text = error.what();
-  const auto says = [text](const char* words) {
-    return text.find(words) != std::string_view::npos;
-  };
+  const auto says = [text](const char* words) { return text.contains(words); };
   return says("CUDA out of memory") || says("CUDA error: out of memory") ||
          says("_STATUS_ALLOC_FAILED");
 }

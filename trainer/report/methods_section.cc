@@ -154,7 +154,7 @@ class Methods {
       const std::string names = join(card_.seen.published, ", ");
       network +=
           (card_.views.empty() ? ", which began with the weights of " : ", with the weights of ") +
-          names + (names.find("dinov2") == std::string::npos ? "" : cite(kOquab));
+          names + (names.contains("dinov2") ? cite(kOquab) : "");
     }
     card_.views.empty() ? describe_fragments(network) : describe_views(network);
     if (!card_.depths.empty())
@@ -335,7 +335,7 @@ class Methods {
     if (!card_.seen.published.empty() && card_.model != kFiltersAlone) {
       const std::string names = join(card_.seen.published, ", ");
       features += " and from the frozen patch features of " + names +
-                  (names.find("dinov2") == std::string::npos ? "" : cite(kOquab));
+                  (names.contains("dinov2") ? cite(kOquab) : "");
     } else if (card_.model != kFiltersAlone) {
       features += " and from the frozen patch features of the network " + card_.model;
     }

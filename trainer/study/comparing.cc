@@ -110,7 +110,7 @@ std::vector<std::string> missing_specimens(const Study& study, bool excluded) {
       const std::vector<std::string> theirs = study.identities(other);
       if (excluded || std::ranges::find_first_of(own, theirs) == own.end()) continue;
       for (std::size_t i = 0; i < theirs.size(); ++i) {
-        if (std::ranges::count(own, theirs[i]) == 0) names.insert(other.specimens[i].name);
+        if (!std::ranges::contains(own, theirs[i])) names.insert(other.specimens[i].name);
       }
     }
     for (const std::string& name : names)

@@ -151,7 +151,7 @@ std::vector<std::string> DesignTable::cells_of(const LabelRow& row, Role role) c
 // Empty if a cell is.
 std::string DesignTable::joined(const LabelRow& row, Role role) const {
   const std::vector<std::string> cells = cells_of(row, role);
-  return std::ranges::count(cells, "") > 0 ? "" : join(cells, "/");
+  return std::ranges::contains(cells, "") ? "" : join(cells, "/");
 }
 
 void DesignTable::match(const std::vector<std::string>& files) {
@@ -195,7 +195,7 @@ void DesignTable::assign(StudyImage& image, const std::string& file) {
     *level++ = cell;
   }
   if (has_conditions()) image.condition = join(image.levels, "/");
-  if (image.specimen.empty() || std::ranges::count(image.levels, "") > 0)
+  if (image.specimen.empty() || std::ranges::contains(image.levels, ""))
     refuse_line(name_, row.line,
                 "the specimen or the condition is missing; write them into every row");
   if (image.left_out.empty()) of_specimens_[{image.condition, image.specimen}].push_back(&row);

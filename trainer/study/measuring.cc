@@ -77,7 +77,7 @@ class StudyMeasuring {
         }
         specimen.areas = sum.areas;
         specimen.mapped = values_of(sum);
-        if (std::ranges::count(specimen.mapped, HUGE_VAL) > 0)
+        if (std::ranges::contains(specimen.mapped, HUGE_VAL))
           throw Error(
               Errc::bad_input,
               "most rings of " + in_quotes(specimen.name) +
@@ -125,14 +125,14 @@ class StudyMeasuring {
       one.is_reported = study_.options.report.empty();
       const std::string kind = one.question ? one.key.substr(0, one.key.find('_')) : one.key;
       for (const std::string& word : {one.key + ":" + name, one.key, kind, name}) {
-        one.is_reported = one.is_reported || std::ranges::count(study_.options.report, word) > 0;
-        if (std::ranges::count(known, word) == 0) known.push_back(word);
+        one.is_reported = one.is_reported || std::ranges::contains(study_.options.report, word);
+        if (!std::ranges::contains(known, word)) known.push_back(word);
       }
     }
     // The word stays valid if no object is positive.
     if (!study_.options.positive_median.empty()) known.emplace_back("positive");
     for (const std::string& word : study_.options.report) {
-      if (std::ranges::count(known, word) == 0)
+      if (!std::ranges::contains(known, word))
         throw Error(Errc::usage, spelled("--report") + ": " + is_none_of(word, known));
     }
   }

@@ -19,7 +19,7 @@ std::size_t column_named(const ObjectColumns& columns, const std::string& title,
   std::erase_if(known, [](const std::string& one) {
     return one == "x" || one == "y" || one == "touches_edge" || one == "weight";
   });
-  if (std::ranges::count(known, title) > 0) return place;
+  if (std::ranges::contains(known, title)) return place;
   throw Error(
       Errc::usage,
       spelled(option) + ": " + in_quotes(title) + " is none of the columns " + join(known, ", ") +

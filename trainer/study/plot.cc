@@ -49,7 +49,7 @@ struct LevelAxis {
     std::ranges::sort(sorted);
     if (sorted.empty()) sorted = {0};
     const double span = sorted.back() - sorted.front();
-    if (std::ranges::count(places, -HUGE_VAL) > 0) {  // 0 stands apart, a usual step to the left
+    if (std::ranges::contains(places, -HUGE_VAL)) {  // 0 stands apart, a usual step to the left
       sorted.insert(
           sorted.begin(),
           sorted.front() - (span > 0 ? 1.3 * span / static_cast<double>(sorted.size() - 1) : 1));
@@ -198,9 +198,8 @@ class StudyPlot {
     const double gap = axis_.has_gap ? axis_.room : 0;
     line(left_, bottom_, left_ + gap, bottom_);
     line(left_ + gap + (axis_.has_gap ? 6 : 0), bottom_, left_ + axis_.width, bottom_);
-    const bool states_unit = factor_.title.find('(') != std::string::npos;
-    const bool has_other_unit =
-        states_unit && factor_.title.find("(" + factor_.unit + ")") == std::string::npos;
+    const bool states_unit = factor_.title.contains('(');
+    const bool has_other_unit = states_unit && !factor_.title.contains("(" + factor_.unit + ")");
     double last = -HUGE_VAL;
     for (std::size_t i = 0; i < factor_.levels.size(); ++i) {
       const Factor::Level& level = factor_.levels[i];

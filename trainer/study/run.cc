@@ -41,7 +41,7 @@ void remove_outdated(const std::filesystem::path& folder, const Json& written) {
       names.push_back(name);
   }
   for (const std::string& name : names) {
-    if (std::ranges::count(written, Json(name)) == 0) remove(folder / name);
+    if (!std::ranges::contains(written, Json(name))) remove(folder / name);
   }
 }
 

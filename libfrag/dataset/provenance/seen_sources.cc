@@ -66,7 +66,7 @@ void SeenSources::inherit(const SeenSources& earlier) {
   };
   std::ranges::for_each(trainings, count);
   for (auto record = earlier.trainings.rbegin(); record != earlier.trainings.rend(); ++record) {
-    if (std::ranges::find(trainings, *record) != trainings.end()) continue;
+    if (std::ranges::contains(trainings, *record)) continue;
     count(*record);
     const TrainingRecord forgotten{.dataset = record->dataset, .unrecorded = Unrecorded::any};
     trainings.insert(trainings.begin(), bytes <= kMostSeenBytes ? *record : forgotten);
@@ -99,7 +99,7 @@ TrainingRecord record_of(const Catalog& catalog, const SourceUse& use) {
   }
   for (std::uint32_t source = 0; source < use.trained.size(); ++source) {
     const std::string_view split = catalog.sources().split(source);
-    if (use.trained[source] && std::ranges::find(record.splits, split) == record.splits.end())
+    if (use.trained[source] && !std::ranges::contains(record.splits, split))
       record.splits.emplace_back(split);
   }
   record.trained = keys_of_chosen(catalog, use.trained, KeySet::kMostBytes);
@@ -147,7 +147,7 @@ Answer SeenCheck::trained_in(const TrainingRecord& record, std::uint32_t source)
   if (record.unrecorded == Unrecorded::any) return Answer::cannot_tell;
   if (record.dataset == own_.dataset && !record.splits.empty()) {
     const std::string_view split = catalog_.sources().split(source);
-    if (std::ranges::find(record.splits, split) == record.splits.end()) return Answer::no;
+    if (!std::ranges::contains(record.splits, split)) return Answer::no;
     // Without reserved sources, it held out no group of that split.
     if (record.reserved.empty()) return Answer::yes;
   }

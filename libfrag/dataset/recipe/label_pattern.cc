@@ -106,8 +106,7 @@ std::string sidecar_name(const std::string& pattern, const std::string& name) {
   const auto is_outside = [](std::string_view path) {
     return path.starts_with('/') || path.starts_with("../");
   };
-  const bool says_so = pattern.starts_with('/') || pattern.find("..") != std::string::npos ||
-                       pattern.find("=/") != std::string::npos;
+  const bool says_so = pattern.starts_with('/') || pattern.contains("..") || pattern.contains("=/");
   return is_outside(out) && !is_outside(name) && !says_so ? "" : out;
 }
 
@@ -143,7 +142,7 @@ std::string pattern_problem(const std::string& pattern) {
 }
 
 bool is_per_source(std::string_view pattern) {
-  const auto has = [&](const char* field) { return pattern.find(field) != std::string_view::npos; };
+  const auto has = [&](const char* field) { return pattern.contains(field); };
   // One file of outlines may serve a folder, but one mask cannot.
   return std::ranges::any_of(std::array{"{stem", "{name", "{number"}, has) ||
          (has("{dir") && names_a_mask(pattern));

@@ -33,7 +33,7 @@ class BlackAreas {
     const Levels rest = levels_outside(all);
     if (rest.high < kDimLevel || rest.low == UINT8_MAX) return {};
     const std::vector<bool>& found = rest.high - rest.low >= kSpecimenContrast ? all : at_edge;
-    return std::find(found.begin(), found.end(), true) == found.end() ? std::vector<bool>() : found;
+    return std::ranges::contains(found, true) ? found : std::vector<bool>();
   }
 
  private:

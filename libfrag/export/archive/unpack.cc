@@ -102,7 +102,7 @@ class Unpacker {
     if (unpacked.code_page.empty()) unpacked.code_page = likely_code_page(foreign_names_);
     for (const std::string& name : foreign_names_) {
       const Recoded recoded = recode_to_utf8(name, unpacked.code_page);
-      if (!recoded.is_whole || recoded.text.find('\0') != std::string::npos) {
+      if (!recoded.is_whole || recoded.text.contains('\0')) {
         throw Error(Errc::bad_input, file_.string() + ": the name " + in_quotes(printable(name)) +
                                          " cannot be read as " + unpacked.code_page +
                                          "; set FRAG_ARCHIVE_ENCODING to its code page");
@@ -146,7 +146,7 @@ class Unpacker {
   fs::path place_of(const char* name) const {
     if (name == nullptr) refuse_damage();
     const fs::path path(name);
-    if (path.is_absolute() || std::find(path.begin(), path.end(), "..") != path.end())
+    if (path.is_absolute() || std::ranges::contains(path, ".."))
       refuse("the path " + in_quotes(name) + " leads outside");
     if (std::distance(path.begin(), path.end()) > kDeepestMember)
       refuse("a path has more than " + std::to_string(kDeepestMember) + " levels");

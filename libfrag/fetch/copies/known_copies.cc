@@ -73,7 +73,7 @@ void record_deleted(const fs::path& dataset, const KnownCopy& copy) {
   try {
     change_user_record(dataset, kDeletedCopies, [&](Json& record) {
       Json& list = record["deleted"];
-      if (std::ranges::count(list, json_of_hosted(copy)) == 0) list.push_back(json_of_hosted(copy));
+      if (!std::ranges::contains(list, json_of_hosted(copy))) list.push_back(json_of_hosted(copy));
     });
   } catch (const Error& error) {  // a withdrawal tells that it cannot keep its record
     if (error.code() != Errc::io) throw;
@@ -110,7 +110,7 @@ std::vector<KnownCopy> known_copies(const fs::path& dataset) {
 
 void remember_copy(const fs::path& dataset, const KnownCopy& copy) {
   change_copies(dataset, [full = with_full_paths(copy)](std::vector<KnownCopy>& copies) {
-    if (std::ranges::count(copies, full) == 0) copies.push_back(full);
+    if (!std::ranges::contains(copies, full)) copies.push_back(full);
   });
 }
 

@@ -38,7 +38,7 @@ void throw_if_hdfs_failed(const std::string& body, const std::string& what) {
                 what + ": this name node is a standby; give the addresses of all name nodes");
   }
   for (const char* word : {"Access", "Security", "Authoriz", "Authentic", "Token"}) {
-    if (name.find(word) != std::string::npos) return;
+    if (name.contains(word)) return;
   }
   throw Error(Errc::unavailable, what + ": HDFS failed with " + name + ": " + reason);
 }

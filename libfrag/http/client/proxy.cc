@@ -28,8 +28,7 @@ void throw_if_proxy_failed(CURL* easy, const std::string& what, const std::strin
   }
   if (status >= 500 || status == 408 || status == 429)
     throw Error(Errc::unavailable, what + ": the proxy does not reach " + host + code);
-  const bool is_usual_port =
-      host.find(':') == std::string::npos || host.ends_with(']') || host.ends_with(":443");
+  const bool is_usual_port = !host.contains(':') || host.ends_with(']') || host.ends_with(":443");
   throw Error(Errc::refused,
               what + ": the proxy refuses to connect to " + host + code +
                   "; ask its operator to allow that, or add the host to no_proxy if it needs none" +

@@ -19,7 +19,7 @@ constexpr seconds kCostlyPauses{10}, kPausesRemembered{600};
 bool is_rate_limit(const Answer& answer) {
   if (answer.status == 403) return header_of(answer.headers, "x-ratelimit-remaining") == "0";
   if (answer.status != 503) return answer.status == 429;
-  if (answer.body.find("<Code>SlowDown") != std::string::npos) return true;
+  if (answer.body.contains("<Code>SlowDown")) return true;
   return !header_of(answer.headers, "content-type").starts_with("application/problem+json") &&
          stated_wait(answer.headers, std::time(nullptr)).value_or(seconds(0)) > seconds(0);
 }

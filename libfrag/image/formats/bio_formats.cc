@@ -194,7 +194,7 @@ fs::path convert_vendor_file(const fs::path& file, const fs::path& folder) {
   if (converter.status() != 0 || !fs::exists(converted)) {
     const std::string output = converter.output();
     constexpr std::uintmax_t kFull = 1 << 16;  // bytes; then its log may be cut short, too
-    if (output.find("No space left") != std::string::npos || fs::space(folder).available < kFull)
+    if (output.contains("No space left") || fs::space(folder).available < kFull)
       throw Error(Errc::io, "no space in " + folder.string() + " to convert " + file.string() +
                                 "; set TMPDIR to a larger disk");
     throw Error(Errc::bad_input, std::string("Bio-Formats cannot convert this ") +

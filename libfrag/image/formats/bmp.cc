@@ -238,7 +238,7 @@ class BmpFile final : public PagedFile {
 bool is_bmp(std::string_view start, std::string_view) {
   constexpr std::array<std::uint32_t, 8> kSizes = {12, 16, 40, 52, 56, 64, 108, 124};
   return start.starts_with("BM") && start.size() >= 18 &&
-         std::find(kSizes.begin(), kSizes.end(), bmp_number(start, 14, 4)) != kSizes.end();
+         std::ranges::contains(kSizes, bmp_number(start, 14, 4));
 }
 
 Format::Opened open_bmp(const Format&, HeldFile file) {

@@ -87,7 +87,7 @@ void read_writer(const TiffHandle& handle, TiffDirectory& directory) {
   const std::string software = handle.text(TIFFTAG_SOFTWARE);
   directory.by_libvips =
       software.empty() && has(TIFFTAG_ORIENTATION) && has(TIFFTAG_RESOLUTIONUNIT);
-  directory.by_bio_formats = software.find("Bio-Formats") != std::string::npos;
+  directory.by_bio_formats = software.contains("Bio-Formats");
 }
 
 std::string compression_name(int compression) {

@@ -56,8 +56,7 @@ class TiffFile final : public PagedFile {
                   "a whole slide (Aperio), which can only be read as a separate file; extract it, "
                   "or rename it to .svs");
     }
-    in_stack_format_ =
-        description_.starts_with("ImageJ") || description_.find("OME") != std::string::npos;
+    in_stack_format_ = description_.starts_with("ImageJ") || description_.contains("OME");
     pyramid_ = is_pyramid(first);
   }
 
@@ -124,7 +123,7 @@ class TiffFile final : public PagedFile {
     page.info = page.pixels->info();
     page.info.needs_decoder_4 = has_inverted_table && page.pixels->base().unbounded() == nullptr;
     if (has_inverted_table) page.info.unlike_imagej = kShownInverted;
-    if (description_.starts_with("ImageJ") && description_.find("\ncf=") != std::string::npos)
+    if (description_.starts_with("ImageJ") && description_.contains("\ncf="))
       page.info.unlike_imagej = "the stored levels are read, but ImageJ measures calibrated values";
     const TiffDirectory& base = page.pixels->base();
     TiffTags tags = blocks_.bytes().tags();

@@ -55,8 +55,7 @@ void TiffHandle::require(bool succeeded) const {
   if (disk_error_) std::rethrow_exception(disk_error_);
   if (succeeded && complaint_.empty()) return;
   for (const char* sign : {"support", "not implemented", "not configured", "an not handle"}) {
-    if (complaint_.find(sign) != std::string::npos)
-      throw_unread_tiff("a rare encoding (" + complaint_ + ")");
+    if (complaint_.contains(sign)) throw_unread_tiff("a rare encoding (" + complaint_ + ")");
   }
   throw_damaged_tiff(complaint_.empty() ? "libtiff gives no reason" : complaint_);
 }

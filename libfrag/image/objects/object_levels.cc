@@ -127,7 +127,7 @@ class LevelSums {
   // Some cameras shift their 12 or 14 bits to the top.
   bool is_top(int level) const {
     constexpr std::array kOfSixteenBits{1023, 4095, 16383, 32767, 65520, 65532, 65535};
-    return bits_ == 8 ? level == UINT8_MAX : std::ranges::count(kOfSixteenBits, level) > 0;
+    return bits_ == 8 ? level == UINT8_MAX : std::ranges::contains(kOfSixteenBits, level);
   }
 
   const ObjectMap& objects_;

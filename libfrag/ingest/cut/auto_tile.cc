@@ -112,11 +112,11 @@ bool is_better(const ClassYield& one, const ClassYield& other) {
 // The class that a larger tile did not serve, and how.
 std::string lack_of(const ClassYield& before, const ClassYield& after) {
   for (const std::string& name : before.without) {
-    if (std::ranges::count(after.without, name) == 0)
+    if (!std::ranges::contains(after.without, name))
       return "the class " + in_quotes(name) + " gets no fragment";
   }
   for (const std::string& name : before.scarce) {
-    if (std::ranges::count(after.scarce, name) == 0)
+    if (!std::ranges::contains(after.scarce, name))
       return "the class " + in_quotes(name) + " gets no fragment in most of its images";
   }
   return "fewer classes get fragments";

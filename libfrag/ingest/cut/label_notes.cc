@@ -11,7 +11,7 @@ std::vector<std::string> notes_on_labels(const Examination& examined) {
   std::vector<std::string> notes;
   for (const ExaminedSource& source : examined.sources) {
     for (const std::string& note : source.notes) {
-      if (std::find(notes.begin(), notes.end(), note) == notes.end()) notes.push_back(note);
+      if (!std::ranges::contains(notes, note)) notes.push_back(note);
     }
   }
   return notes;

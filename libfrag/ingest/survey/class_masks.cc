@@ -180,7 +180,7 @@ std::vector<std::string> classes_in_patterns(const std::string& joined) {
       const auto lacks_it = [&](const std::string& other) {
         return std::ranges::count(words_of_name(other), word) == 0;
       };
-      if (std::ranges::count(own, word) == 0 && std::ranges::any_of(patterns, lacks_it))
+      if (!std::ranges::contains(own, word) && std::ranges::any_of(patterns, lacks_it))
         own.push_back(word);
     }
     names.push_back(join(own, "_"));

@@ -202,7 +202,7 @@ class CompanionFinder {
         if (mark.has(at->second) || is_companion_[at->second]) continue;
         std::ptrdiff_t shared = 0;
         for (const std::string& part : parts_of(at->second))
-          shared += std::ranges::count(own, part) > 0 ? 2 : -1;
+          shared += std::ranges::contains(own, part) ? 2 : -1;
         if (shared <= most) continue;
         most = shared;
         best = at->second;

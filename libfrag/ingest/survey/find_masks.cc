@@ -229,8 +229,7 @@ class MaskFinder {
       by_pattern[pattern].push_back({others[0], folder});
       if (are_named_by_class(files, names)) of_classes.insert(pattern);
     }
-    for (auto& [pattern, found] : by_pattern) {
-      std::vector<LabelledPair>& pairs = found;  // clang 14 cannot capture a binding
+    for (auto& [pattern, pairs] : by_pattern) {
       const auto has_several = [&](const LabelledPair& pair) {
         return files_of[pair.label].size() > 1;
       };

@@ -259,7 +259,7 @@ std::vector<KeyText> take_open_keys(const std::filesystem::path& recipe, std::ve
   if (!are_open) return {};
   const auto is_open = [](const KeyText& key) {
     return key.first != "expression" &&
-           (key.first == "labels" || std::ranges::count(kLabelOptions, key.first) > 0);
+           (key.first == "labels" || std::ranges::contains(kLabelOptions, key.first));
   };
   std::vector<KeyText> taken;
   std::ranges::copy_if(keys, std::back_inserter(taken), is_open);

@@ -19,8 +19,7 @@ bool is_image_archive(const std::filesystem::path& place) {
 }
 
 std::string fixed_part_of_labels(const std::string& labels) {
-  if (labels == "folder" || labels == "set" || labels.starts_with('/') ||
-      labels.find("(?P<") != std::string::npos)
+  if (labels == "folder" || labels == "set" || labels.starts_with('/') || labels.contains("(?P<"))
     return "";
   if (names_several_tables(labels) && !labels.starts_with(kInEachFolder)) return "";
   if (patterns_in(labels).size() > 1) return "";  // they count from the images' folder alone

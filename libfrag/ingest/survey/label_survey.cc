@@ -165,7 +165,7 @@ std::vector<std::string> LabelSurvey::masks_beside() const {
     const std::vector<std::string> files = images_among(entry, walk_folder(entry).files, {});
     const auto has_folder = [&files](const auto& is_named) {
       return std::ranges::any_of(files, [&](const std::string& file) {
-        return file.find('/') != std::string::npos && is_named(file.substr(0, file.find('/')));
+        return file.contains('/') && is_named(file.substr(0, file.find('/')));
       });
     };
     // A neighbour whose masks have images of their own is another project too.

@@ -100,7 +100,7 @@ std::vector<MaskColour> paints_over_image(const MaskCensus& census) {
       areas.pixels.size() < paints.size() + kLevelsOfImage)
     return {};
   // What shows between the paints must be a photograph, not a flat ground with their soft edges.
-  const auto is_paint = [&](MaskColour value) { return std::ranges::count(paints, value) > 0; };
+  const auto is_paint = [&](MaskColour value) { return std::ranges::contains(paints, value); };
   const double rest = 1 - share_where(areas, is_paint);
   const double near_paint = share_where(areas, [&](MaskColour value) {
     return !is_paint(value) && value < kTransparent &&
@@ -128,7 +128,7 @@ std::vector<std::pair<MaskColour, std::string>> blurred_values(const MaskCensus&
   // Other values are classes if they fill areas, unless they are a peak but for rounding.
   std::size_t ragged = 0, flat = 0;
   for (const MaskColour value : largest_first(census.shapes.areas, 0)) {
-    if (std::ranges::count(peaks, value) > 0) continue;
+    if (std::ranges::contains(peaks, value)) continue;
     const bool is_rounded = std::ranges::any_of(
         peaks, [&](MaskColour peak) { return peak != 0 && distance_of_colours(peak, value) == 1; });
     ragged += is_rounded ? 2 : 0;

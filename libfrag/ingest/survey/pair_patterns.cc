@@ -143,7 +143,7 @@ std::vector<std::string> patterns_between(const std::string& image, const std::s
     for (const std::string& folder : forms_of_folder(image, label)) {
       const std::string pattern = folder + (folder.empty() ? "" : "/") + name;
       if (pattern_problem(pattern).empty() && sidecar_name(pattern, image) == label &&
-          std::ranges::count(patterns, pattern) == 0)
+          !std::ranges::contains(patterns, pattern))
         patterns.push_back(pattern);
     }
   }

@@ -236,7 +236,7 @@ class PairingFinder {
     const std::size_t least = std::min(neighbours(images_, &LabelledPair::image),
                                        neighbours(labels_, &LabelledPair::label));
     const std::string own = stem_of_name(pairs[0].image), theirs = stem_of_name(pairs[0].label);
-    const bool has_name = theirs.find(own) != std::string::npos;
+    const bool has_name = theirs.contains(own);
     if (pairs.size() == 1) return has_name || least <= 2;
     // The masks of a rare class are few, and add its name to that of their image.
     return 4 * pairs.size() >= least || pairs.size() >= kCheckedPairs ||

@@ -72,7 +72,7 @@ class RuleFinder {
   void prefer_letters() {
     const auto form_by = [this](const NameReading& reading) {
       const std::string_view value = reading.values[placed_.front().first];
-      return value.find('/') == std::string_view::npos ? form_of(value) : "";
+      return value.contains('/') ? "" : form_of(value);
     };
     if (best_.empty() || form_by(best_.front()) != "9") return;
     const auto better = std::ranges::find(best_, "a9", form_by);

@@ -29,8 +29,7 @@ void FolderSurvey::require_clear(const std::string& given, const std::string& co
   Notice question("unclear_labels", problem);
   question.command = command;
   for (const Proposal& reading : readings) question.answers.push_back(reading.answer(given));
-  if (given.find(" --table") == std::string::npos)
-    question.answers.push_back(answer_by_table(!readings.empty()));
+  if (!given.contains(" --table")) question.answers.push_back(answer_by_table(!readings.empty()));
   throw Error(Errc::bad_input, question);
 }
 

@@ -53,7 +53,7 @@ std::vector<KeyText> open_keys_of(const CutRequest& request, std::vector<KeyText
 // Those that can be checked before an archive is unpacked, or a table is read.
 std::vector<KeyText> keys_besides_labels(std::vector<KeyText> keys) {
   std::erase_if(keys, [](const KeyText& key) {
-    return key.first == "labels" || std::ranges::count(kLabelOptions, key.first) > 0;
+    return key.first == "labels" || std::ranges::contains(kLabelOptions, key.first);
   });
   return keys;
 }

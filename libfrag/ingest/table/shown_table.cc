@@ -60,7 +60,7 @@ std::vector<std::pair<std::string, std::string>> some_rows(const ImageCells& cel
   for (const auto* row : evenly_chosen(used, kShownRows)) {
     std::vector<std::string> parts;
     for (std::size_t i = 1; i < titles.size(); ++i) {
-      if (!(*row)[i].empty() && std::ranges::count(kKeysInTable, titles[i]) == 0)
+      if (!(*row)[i].empty() && !std::ranges::contains(kKeysInTable, titles[i]))
         parts.push_back(titles[i] + " " + one_line(exact_name((*row)[i]), 100));
     }
     shown.emplace_back(row->front(), join(parts, ", "));

@@ -359,7 +359,7 @@ SourceChanges Revision::changes(const Tables& tables,
   }
   const std::vector<std::string>& classes = tables.classes;
   for (const std::string& name : dataset_.catalog().classes()) {
-    if (std::ranges::find(classes, name) != classes.end()) continue;
+    if (std::ranges::contains(classes, name)) continue;
     notes_.push_back("no source has the class " + in_quotes(name) +
                      " any more; the classes are now " + join(classes, ", "));
   }

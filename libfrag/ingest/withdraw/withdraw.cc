@@ -214,7 +214,7 @@ class Withdrawer {
     const std::string note = "the pixels of " + name +
                              " remain in a stored file that has other sources too; to delete them, "
                              "withdraw that file with --image";
-    if (std::ranges::count(result_.notes, note) == 0) result_.notes.push_back(note);
+    if (!std::ranges::contains(result_.notes, note)) result_.notes.push_back(note);
   }
 
   void list_sources() {

@@ -44,7 +44,7 @@ class JsonMender {
   }
 
   void step() {
-    if (kBlanks.find(rest_.front()) != std::string_view::npos) return skip(1);
+    if (kBlanks.contains(rest_.front())) return skip(1);
     if (rest_.starts_with("\u00a0")) return skip(2);
     if (rest_.starts_with("//")) return skip(rest_.find_first_of("\r\n"));
     if (rest_.starts_with("/*")) return skip(std::min(rest_.find("*/", 2), rest_.size()) + 2);

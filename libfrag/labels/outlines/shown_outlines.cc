@@ -114,7 +114,7 @@ class OutlineShower {
   std::vector<Region>& regions() { return shown_.annotations.regions; }
   OutlineFormat format() const { return shown_.annotations.format; }
   bool is_listed(const std::string& name) const {
-    return std::find(shown_.classes.begin(), shown_.classes.end(), name) != shown_.classes.end();
+    return std::ranges::contains(shown_.classes, name);
   }
 
   bool lie_along(std::int64_t AnnotationPlane::*axis) {

@@ -121,7 +121,7 @@ LabelTable join_folder_tables(const std::string& pattern, const std::vector<std:
       }
     }
     for (Notice& note : table.notes) {
-      if (std::ranges::count(all.notes, note) == 0) all.notes.push_back(std::move(note));
+      if (!std::ranges::contains(all.notes, note)) all.notes.push_back(std::move(note));
     }
   }
   std::ranges::stable_sort(all.rows, {}, &LabelRow::path);

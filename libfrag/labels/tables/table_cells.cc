@@ -40,8 +40,7 @@ bool is_missing_value(std::string_view cell) {
       {"",      "NA",     "na",      "N/A",     "n/a",    "N.A.",   "n.a.",    "<NA>",   "NaN",
        "nan",   "NAN",    "NULL",    "null",    "\\N",    "#N/A",   "#NA",     "#NV",    "#REF!",
        "#NUM!", "#NULL!", "#VALUE!", "#DIV/0!", "#NAME?", "#WERT!", "#BEZUG!", "#SPILL!"});
-  return cell == kFormulaWithoutResult ||
-         std::find(kMissing.begin(), kMissing.end(), cell) != kMissing.end();
+  return cell == kFormulaWithoutResult || std::ranges::contains(kMissing, cell);
 }
 
 std::string without_text_mark(const std::string& cell) {

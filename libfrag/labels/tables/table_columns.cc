@@ -151,14 +151,13 @@ void TableColumns::require_results(const CsvRow& row, const std::string& name) c
 }
 
 bool TableColumns::is_used(std::size_t index) const {
-  return std::find(at_.begin(), at_.end(), index) != at_.end() ||
-         std::ranges::count(further_groups_, index) > 0 ||
-         std::ranges::count(not_groups_, titles_[index]) > 0;
+  return std::ranges::contains(at_, index) || std::ranges::contains(further_groups_, index) ||
+         std::ranges::contains(not_groups_, titles_[index]);
 }
 
 bool is_title_of_groups(const std::string& title) {
   const std::vector<std::string>& usual = usual_titles(ColumnRole::group);
-  return std::find(usual.begin(), usual.end(), column_key(title)) != usual.end();
+  return std::ranges::contains(usual, column_key(title));
 }
 
 }  // namespace frag

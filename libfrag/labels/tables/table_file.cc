@@ -186,7 +186,7 @@ std::vector<SheetTable> find_sheet_tables(std::vector<Sheet>& sheets, const std:
     if (!sheet.rows.empty()) tables.push_back(best);
   }
   if (!tables.empty()) return tables;
-  if (!search.sheet.empty() && std::find(names.begin(), names.end(), search.sheet) == names.end())
+  if (!search.sheet.empty() && !std::ranges::contains(names, search.sheet))
     throw Error(Errc::bad_input, name + ": the sheet " + is_none_of(search.sheet, names));
   refuse_line(name, 1, "there is no header row; the sheet is empty or hidden");
 }

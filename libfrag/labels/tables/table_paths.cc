@@ -199,8 +199,7 @@ std::string as_before_upload(std::string path) {
 void set_path(LabelRow& row, const std::string& cell) {
   std::string path = cell;
   std::ranges::replace(path, '\\', '/');
-  bool is_foreign =
-      path.starts_with('/') || path.find(":/") == 1 || path.find("://") != std::string::npos;
+  bool is_foreign = path.starts_with('/') || path.find(":/") == 1 || path.contains("://");
   std::vector<std::string> parts;
   for (std::string& part : split_text(path, '/')) {
     if (part == "..") {
@@ -234,7 +233,7 @@ std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
     if (!listed[i] && is_utf8(files[i]) && is_image(files[i])) names.add(files[i]);
   }
   const std::size_t all = open.size();
-  const bool has_exact = std::find(listed.begin(), listed.end(), true) != listed.end();
+  const bool has_exact = std::ranges::contains(listed, true);
   StrippedNumbers numbers;
   PathCompleter paths(std::move(open), name, namesakes);
   const auto none_fits = [&] { return !has_exact && paths.open() == all; };
@@ -242,7 +241,7 @@ std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
   paths.search([&](const LabelRow& row) {
     LooseNames::Found found = names.at(row.path);
     if (found.empty()) found = names.at((folder / row.path).lexically_normal().string());
-    const bool is_missing = has_exact && row.path.find('/') != std::string::npos;
+    const bool is_missing = has_exact && row.path.contains('/');
     if (found.empty() && !is_missing) found = names.ending_in(row.path);
     numbers.learn(row.path, found);
     return found;

@@ -40,7 +40,7 @@ std::string xlsx_text(pugi::xml_node item) {
   for (const pugi::xml_node run : item.children()) {
     if (has_xlsx_name(run.name(), "r")) text += xlsx_child(run, "t").text().get();
   }
-  if (text.find("_x00") == std::string::npos) return text;
+  if (!text.contains("_x00")) return text;
   static const RE2 kLineEnd("_x000[9AD]_");
   static const RE2 kUnderscore("_x005F_");
   RE2::GlobalReplace(&text, kLineEnd, " ");

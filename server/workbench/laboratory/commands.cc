@@ -108,7 +108,7 @@ void list_laboratory(const fs::path& state, bool as_json) {
     const Json& project = all["projects"].emplace_back(describe_project(folder));
     auto members = project["members"].get<std::vector<std::string>>();
     for (std::string& name : members) {
-      if (std::ranges::count(invited, name) == 0) name += " (revoked)";
+      if (!std::ranges::contains(invited, name)) name += " (revoked)";
     }
     const std::uint64_t quota =
         project["quota"] == 0 ? usual : project["quota"].get<std::uint64_t>();
@@ -158,7 +158,7 @@ std::string text_of_log(const std::vector<Json>& entries) {
 void hand_over(const fs::path& state, const fs::path& folder, const std::string& name,
                ActionLog& log) {
   const std::vector<std::string> people = people_of(state);
-  const auto is_gone = [&](const std::string& one) { return std::ranges::count(people, one) == 0; };
+  const auto is_gone = [&](const std::string& one) { return !std::ranges::contains(people, one); };
   if (is_gone(name))
     throw Error(Errc::not_found, printable(name) + " has no link; invite them first");
   change_project_record(folder, [&](ProjectRecord& record) {

@@ -160,7 +160,7 @@ Response Laboratory::answer_in_project(Request& request) {
   const std::string person = is_file ? reader_of(request) : person_of(request);
   const Visit visit{request, person, projects_.find(request.captures["id"], person)};
   const auto leads_away = [](const std::string& step) {
-    return step.starts_with('.') || step.find('\\') != std::string::npos;
+    return step.starts_with('.') || step.contains('\\');
   };
   if ((!is_file && !path.starts_with("/v1/")) ||
       std::ranges::any_of(split_text(path, '/'), leads_away))
@@ -183,7 +183,7 @@ void Laboratory::charge_room(const Visit& visit) {
   constexpr std::array kGrowing{"/v1/task", "/v1/sorting", "/v1/preview"};
   const Request& request = visit.request;
   const bool uploads = request.method == "PUT";
-  if (!uploads && (request.method != "POST" || std::ranges::count(kGrowing, request.path) == 0))
+  if (!uploads && (request.method != "POST" || !std::ranges::contains(kGrowing, request.path)))
     return;
   const auto length = parse_integer(request.header("content-length").value_or("0")).value_or(0);
   const auto bytes = static_cast<std::uint64_t>(uploads ? std::max<std::int64_t>(0, length) : 0);
@@ -264,7 +264,7 @@ void Laboratory::change_sharing(const Visit& visit) {
     if (asked.contains("name")) record.name = name_of_project(asked);
     if (asked.contains("add")) {
       const auto name = json_get<std::string>(asked, "add", "sharing");
-      if (std::ranges::count(known, name) == 0)
+      if (!std::ranges::contains(known, name))
         throw HttpError(404,
                         in_quotes(printable(name)) + " has no link; the operator can make one");
       record.members.insert(name);

@@ -31,13 +31,13 @@ fs::path offered_folder(const fs::path& state, const std::string& path) {
                  named = (fs::absolute(path).lexically_normal() / "").parent_path();
   const Json before = fs::exists(file) ? read_json(file).value("offers", Json()) : Json();
   if (answering({named}).empty()) {
-    if (std::ranges::count(before, Json(named)) > 0) return named;
+    if (std::ranges::contains(before, Json(named))) return named;
     throw Error(Errc::unavailable,
                 "--offer " + path + " does not answer; mend its share, or start without it");
   }
   const fs::path folder = full_folder(path);
   std::error_code away;
-  if (!fs::exists(folder, away) && std::ranges::count(before, Json(folder)) > 0) return folder;
+  if (!fs::exists(folder, away) && std::ranges::contains(before, Json(folder))) return folder;
   if (!fs::is_directory(existing_path(path, "--offer")))
     throw Error(Errc::usage, "--offer " + folder.string() + " is no folder");
   return folder;

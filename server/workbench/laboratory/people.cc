@@ -42,7 +42,7 @@ std::map<fs::path, NamedRows> tables_of_author(const fs::path& folder, const std
   std::map<fs::path, NamedRows> tables;
   const fs::path work = folder / kProjectFiles / "work";
   for (const std::string& file : names_below(work)) {
-    if (std::ranges::count(kTablesWithAuthors, fs::path(file).filename()) == 0 ||
+    if (!std::ranges::contains(kTablesWithAuthors, fs::path(file).filename()) ||
         file.starts_with(kUploads) || fs::is_symlink(work / file))
       continue;
     NamedRows table(work / file, {}, {kAuthor});

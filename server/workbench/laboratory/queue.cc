@@ -101,7 +101,7 @@ void Queue::stop_unwanted(const std::vector<Entry>& open) {
   const std::string lack = projects_.lack_of_room();
   for (const Entry& one : open) {
     std::string reason = lack;
-    if (std::ranges::count(people, one.by()) == 0) {
+    if (!std::ranges::contains(people, one.by())) {
       reason = "the link of " + one.by() + " was revoked";
     } else if (!is_member(*one.project, one.by()) &&
                problem_of_record(one.project->folder()).empty()) {
@@ -126,7 +126,7 @@ void Queue::give_turns(std::vector<Entry>& open) {
   for (const Entry& one : open) {
     const bool has_room = one.trains() ? trainers.empty()
                                        : std::ssize(others) < kMostOtherTasks &&
-                                             std::ranges::count(others, one.by()) == 0;
+                                             !std::ranges::contains(others, one.by());
     if (one.waits() && (!has_room || !one.is_reached || one.project->is_behind())) continue;
     (one.trains() ? trainers : others).push_back(one.by());
     if (!one.waits() || (one.trains() && trainings_ended_ != trainings_tidied_)) continue;

@@ -248,7 +248,7 @@ bool Chooser::tries_logistic() const {
 bool Chooser::may_attend(const ScaleList& scales) const {
   std::map<std::uint32_t, std::size_t> counts;
   for (const std::uint32_t row : rows_) ++counts[set_.labels.of_items[row]];
-  return set_.attended && std::ranges::count(scales, *set_.attended) > 0 &&
+  return set_.attended && std::ranges::contains(scales, *set_.attended) &&
          std::ranges::all_of(counts,
                              [](const auto& count) { return count.second >= kItemsForAttention; });
 }
@@ -290,7 +290,7 @@ Comparison Chooser::choose(const ScaleList& scales) {
     if (taken == usual || std::ranges::adjacent_find(seen) != seen.end()) continue;
     ++result.candidates;
     const bool adds = std::ranges::any_of(
-        taken, [&](const Tried* head) { return std::ranges::count(usual, head) == 0; });
+        taken, [&](const Tried* head) { return !std::ranges::contains(usual, head); });
     const double cost = summed_loss(other) + (adds ? kGainToAdd : kGainToDrop);
     if (cost >= least) continue;
     least = cost;

@@ -17,7 +17,7 @@ std::vector<float> HeldOut::shifts(std::span<const float> scores) const {
   std::vector<float> shifts(classes_);
   std::vector<bool> occurs(classes_);
   for (const std::uint32_t truth : truth_) occurs[truth] = true;
-  if (std::ranges::count(occurs, false) > 0) return shifts;  // its low scores would be right
+  if (std::ranges::contains(occurs, false)) return shifts;  // its low scores would be right
   for (std::size_t i = 0; i < scores.size(); ++i)
     shifts[i % classes_] -= scores[i] * weights_[i / classes_] / static_cast<float>(truth_.size());
   return shifts;

@@ -88,7 +88,7 @@ std::vector<Choice> explain_savings(const HeadChoice& choice, const ViewBudget& 
                                : "better than smaller ones") +
                        " in a trial on " + format_count(choice.part) + " of the items"});
   }
-  bool tried_rotated = std::ranges::count(budget.roles, ScaleRole::rotated) > 0;
+  bool tried_rotated = std::ranges::contains(budget.roles, ScaleRole::rotated);
   for (const auto& [scale, spared] : choice.spared) {
     if (budget.roles[scale] == ScaleRole::rotated) tried_rotated = false;
     all.push_back({"skip", describe(budget.scales[scale], budget.roles[scale]),

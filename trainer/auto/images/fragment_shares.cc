@@ -59,7 +59,7 @@ std::optional<VerdictWarning> test_fragment_shares(Classifier& classifier,
                                                    const LabelledImages& images) {
   std::vector<std::string> classes = classifier.card().classes;
   for (const std::string& name : images.classes()) {  // some may dominate no fragment
-    if (std::ranges::count(classes, name) == 0) classes.push_back(name);
+    if (!std::ranges::contains(classes, name)) classes.push_back(name);
   }
   PixelCounts counts(classes.size());
   const std::vector<std::uint64_t> some = scattered(images.sources().size(), kImagesForShares);

@@ -61,7 +61,7 @@ std::optional<Items> items_by_image(Items items, std::span<const std::uint32_t> 
 
 // The expression that finds a group in a name; empty if groups have another origin.
 std::string group_expression(const Recipe& recipe) {
-  const bool in_labels = recipe.labels.expression.find("<group>") != std::string::npos;
+  const bool in_labels = recipe.labels.expression.contains("<group>");
   return recipe.group.empty() && in_labels ? recipe.labels.expression : recipe.group;
 }
 

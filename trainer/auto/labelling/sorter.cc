@@ -153,8 +153,7 @@ Sorting Sorter::sort(const LabelHistory& history) const {
   const Clusters& clusters = layout_.clusters;
   ItemRows order = varied_rows(clusters, sorting.next, learned);
   sorting.varied = order.size();
-  std::erase_if(sorting.next,
-                [&](std::uint32_t row) { return std::ranges::count(order, row) > 0; });
+  std::erase_if(sorting.next, [&](std::uint32_t row) { return std::ranges::contains(order, row); });
   std::ranges::copy(
       in_turns(clusters, sorting.next, proposes ? sorting.margins : clusters.distances),
       std::back_inserter(order));

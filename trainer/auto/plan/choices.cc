@@ -14,7 +14,7 @@ bool is_finding(const Choice& choice) {
       "survey", "classes", "unit",     "labels",  "groups", "split", "dataset", "slides",
       "time",   "grid",    "training", "network", "device", "model", "levels"};
   if (choice.topic == "copies") return choice.chosen != "none";
-  return std::ranges::find(kTopics, choice.topic) != kTopics.end();
+  return std::ranges::contains(kTopics, choice.topic);
 }
 
 }  // namespace

@@ -67,7 +67,7 @@ std::vector<std::uint32_t> sources_in(const Catalog& catalog, const std::string&
   }
   std::vector<std::uint32_t> sources;
   for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
-    if (split.empty() || std::ranges::count(splits, catalog.sources().split(i)) > 0)
+    if (split.empty() || std::ranges::contains(splits, catalog.sources().split(i)))
       sources.push_back(i);
   }
   return sources;

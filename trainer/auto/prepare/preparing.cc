@@ -170,7 +170,7 @@ void write_model_recipe(const DataRequest& request, const fs::path& model, const
   Json refused = Json::object();
   std::vector<KeyText> keys = request.keys;  // those of labels may need the survey's
   std::erase_if(keys, [](const KeyText& key) {
-    return key.first == "labels" || std::ranges::count(kLabelOptions, key.first) > 0;
+    return key.first == "labels" || std::ranges::contains(kLabelOptions, key.first);
   });
   const AskedRecipe asked(request.recipe, keys), written = AskedRecipe::of_toml(text);
   for (const auto& [key, plain] : std::vector<KeyText>{

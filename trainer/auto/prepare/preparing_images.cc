@@ -377,8 +377,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   }
   describe_by_source(survey, catalog, data);
   std::erase_if(data.columns, [&](const Column& column) {
-    return request.has_history &&
-           std::ranges::count(kHistoryColumns, without_case(column.name)) > 0;
+    return request.has_history && std::ranges::contains(kHistoryColumns, without_case(column.name));
   });
   if (request.has_history && data.columns.empty())
     erase_notes(result.notes, result.notices, "unused_columns");

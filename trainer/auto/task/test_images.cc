@@ -71,7 +71,7 @@ TestPlaces::TestPlaces(std::vector<std::string> places, const ModelCard& card,
   if (is_folder_of_images(places_)) {
     images_ = std::make_unique<TestImages>(places_, card, keys, asked);
     for (const std::string& name : images_->data().folder->catalog().classes()) {
-      if (std::ranges::count(card.classes, name) > 0) continue;
+      if (std::ranges::contains(card.classes, name)) continue;
       throw Error(Errc::bad_input,
                   "the model lacks a class of these images: " + is_none_of(name, card.classes) +
                       "; rename that class, or take its images out");

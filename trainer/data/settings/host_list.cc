@@ -9,7 +9,7 @@ std::optional<std::string> first_host(std::string_view list) {
   constexpr std::string_view kSeparators = ", \t\n";
   std::string name;
   std::size_t at = std::min(list.find_first_not_of(kSeparators), list.size());
-  for (; at < list.size() && kSeparators.find(list[at]) == std::string_view::npos; ++at) {
+  for (; at < list.size() && !kSeparators.contains(list[at]); ++at) {
     if (list[at] == ']') return std::nullopt;
     if (list[at] != '[') {
       name += list[at];

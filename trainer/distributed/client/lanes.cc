@@ -173,7 +173,7 @@ http::Answer Lanes::put(const std::string& url, const LeavingFile& file, bool re
   const auto count = std::clamp<std::uint64_t>(
       file.size / kLeastOfLane, 1, std::min<std::size_t>(allowed_, rounds::Travel::kMostPieces));
   const std::string pieces = count == 1 ? ""
-                                        : (url.find('?') == std::string::npos ? "?" : "&") +
+                                        : (url.contains('?') ? "&" : "?") +
                                               ("pieces=" + std::to_string(count)) +
                                               "&digest=" + digest_of(file) + "&piece=";
   const auto place_of = [&](std::size_t k) {

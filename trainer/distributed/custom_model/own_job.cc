@@ -42,7 +42,7 @@ void refuse_keys_of_networks(const JobTable& table) {
   const std::vector<std::string> of_loader{"batch",   "epochs",  "steps",
                                            "augment", "batches", "onward"};
   for (const auto& item : table.json["local"].items()) {
-    if (std::ranges::find(of_loader, item.key()) != of_loader.end()) continue;
+    if (std::ranges::contains(of_loader, item.key())) continue;
     throw Error(Errc::bad_input, std::string(kSubmit) + ": key \"" + item.key() +
                                      "\" of local would have no effect; set it in your training. "
                                      "The loader takes " +

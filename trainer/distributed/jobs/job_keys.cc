@@ -143,7 +143,7 @@ const char* first_of(const char* one, const char* other) {
 cli::FileKey local_key(const TrainKey& key) {
   constexpr double kMostShown = 10;  // larger limits are none that a user meets
   std::string help = first_of(key.job_help, key.help);
-  if (!key.value.words.empty() && help.find(key.value.words.back() + ":") == std::string::npos)
+  if (!key.value.words.empty() && !help.contains(key.value.words.back() + ":"))
     help += ": " + join(key.value.words, ", ");
   if (key.value.most > key.value.least && key.value.most <= kMostShown) {
     help +=

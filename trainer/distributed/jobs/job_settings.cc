@@ -127,7 +127,7 @@ rounds::JobSpec spec_from_json(const Json& json, const std::string& name, const 
   } catch (const Error& error) {
     const std::string message = error.what();
     for (const auto& [key, line] : lines) {
-      if (message.find("\"" + key + "\"") != std::string::npos) fail(name, line, message);
+      if (message.contains("\"" + key + "\"")) fail(name, line, message);
     }
     throw Error(Errc::bad_input, name + ": " + message);
   }

@@ -44,7 +44,7 @@ double busy_seconds(std::string_view stat, const std::vector<int>& processors) {
     double user = 0, nice = 0, system = 0;
     words >> name >> user >> nice >> system;
     const auto number = parse_integer(name.substr(3));
-    if (number && std::ranges::count(processors, *number) > 0) ticks += user + nice + system;
+    if (number && std::ranges::contains(processors, *number)) ticks += user + nice + system;
   }
   return ticks / static_cast<double>(::sysconf(_SC_CLK_TCK));
 }

@@ -61,7 +61,7 @@ Hours::Hours(const std::string& text) {
 
 bool Hours::include(int weekday, int minute_of_day) const {
   if (spans_.empty() && days_.empty()) return true;
-  return std::ranges::find(days_, weekday) != days_.end() ||
+  return std::ranges::contains(days_, weekday) ||
          std::ranges::any_of(spans_, [&](const Span& span) {
            const bool has_begun = minute_of_day >= span.from, goes_on = minute_of_day < span.until;
            return span.from < span.until ? has_begun && goes_on : has_begun || goes_on;

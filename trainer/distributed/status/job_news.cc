@@ -33,7 +33,7 @@ std::vector<std::string> JobNews::lines(const rounds::JobStatus& status) {
   for (const rounds::EventStatus& event : status.events) {
     if (event.number <= event_) continue;
     event_ = event.number;
-    if (std::ranges::find(kProblems, event.kind) != kProblems.end())
+    if (std::ranges::contains(kProblems, event.kind))
       news.push_back((event.round > 0 ? "round " + std::to_string(event.round) + ": " : "") +
                      event.kind + ": " + event.text);
   }

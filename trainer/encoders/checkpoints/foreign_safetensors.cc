@@ -29,7 +29,7 @@ std::string torch_type_of(const std::string& dtype) {
 std::vector<std::int64_t> strides_of(const PickledTensor& tensor, std::uint64_t bytes) {
   std::vector<std::int64_t> strides(tensor.shape.size());
   const std::uint64_t width = width_of_number(tensor.type);
-  std::uint64_t elements = std::ranges::count(tensor.shape, 0) > 0 ? 0 : 1;
+  std::uint64_t elements = std::ranges::contains(tensor.shape, 0) ? 0 : 1;
   bool fits = true;
   for (std::size_t axis = strides.size(); fits && axis-- > 0;) {
     strides[axis] = static_cast<std::int64_t>(elements);

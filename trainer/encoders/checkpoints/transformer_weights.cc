@@ -114,7 +114,7 @@ void join_projections(Tensors& tensors, const std::string& attention, std::int64
 // A head has 64 numbers, except in the huge and giant models.
 std::int64_t usual_heads(std::int64_t width) {
   constexpr std::int64_t kWithSixteen[] = {1152, 1280, 1408, 1664};
-  return std::ranges::count(kWithSixteen, width) > 0 ? 16 : std::max<std::int64_t>(1, width / 64);
+  return std::ranges::contains(kWithSixteen, width) ? 16 : std::max<std::int64_t>(1, width / 64);
 }
 
 // How many of the first positions belong to the class token and the registers.

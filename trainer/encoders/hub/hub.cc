@@ -34,8 +34,7 @@ bool is_hub_word(std::string_view word) {
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.";
   constexpr std::size_t kLongest = 96;
   return !word.empty() && word.size() <= kLongest && word.front() != '.' && word.front() != '-' &&
-         word.find_first_not_of(kLetters) == std::string::npos &&
-         word.find("--") == std::string::npos;
+         word.find_first_not_of(kLetters) == std::string::npos && !word.contains("--");
 }
 
 http::ClientOptions options_with_pauses(HubRequest request) {

@@ -33,8 +33,7 @@ fs::path expanded_path(std::string path) {
   if (path == "~" || path.starts_with("~/")) path = environment("HOME") + path.substr(1);
   const std::string quoted = join({"", path, ""}, "\"");
   wordexp_t words{};
-  if (path.find('$') == std::string::npos ||
-      ::wordexp(quoted.c_str(), &words, WRDE_NOCMD | WRDE_UNDEF) != 0)
+  if (!path.contains('$') || ::wordexp(quoted.c_str(), &words, WRDE_NOCMD | WRDE_UNDEF) != 0)
     return path;
   if (words.we_wordc == 1) path = *words.we_wordv;
   ::wordfree(&words);

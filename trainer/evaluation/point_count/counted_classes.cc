@@ -24,7 +24,7 @@ CountedClasses::CountedClasses(const std::vector<std::string>& classes,
 }
 
 bool CountedClasses::has(std::size_t number) const {
-  return std::ranges::count(left_out_, number) == 0;
+  return !std::ranges::contains(left_out_, number);
 }
 
 std::vector<double> CountedClasses::shares_of(std::vector<double> areas) const {

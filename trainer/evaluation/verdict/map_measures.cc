@@ -112,7 +112,7 @@ void measure_sizes(const Trial& trial, Verdict& verdict) {
       mapped.add(map.mapped_sizes[c]);
     }
     verdict.classes[c].sizes = judge_sizes(
-        labelled, mapped, std::ranges::count(trial.classes_of_objects, trial.classes[c]) > 0);
+        labelled, mapped, std::ranges::contains(trial.classes_of_objects, trial.classes[c]));
   }
 }
 

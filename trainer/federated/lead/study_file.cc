@@ -33,10 +33,6 @@ const KeyNames kSummedRules{"mean", "fedavgm", "fedadam", "fedprox", "diloco"};
 constexpr const char* kViewNames[] = {"auto", "both", "whole", "tiles"};
 constexpr std::int64_t kMostSiteRounds = 10'000;
 
-bool is_among(const KeyNames& names, const std::string& name) {
-  return std::ranges::find(names, name) != names.end();
-}
-
 [[noreturn]] void refuse_entry(const TomlEntry& entry, const std::string& problem) {
   throw TomlError(entry.place, problem);
 }
@@ -46,10 +42,10 @@ void check_keys(const TomlValue& file) {
   KeyNames known = kStudyKeys;
   std::ranges::copy(in_rounds ? kRoundsKeys : kExchangeKeys, std::back_inserter(known));
   for (const TomlEntry& entry : file.table) {
-    if (is_among(known, entry.key)) continue;
-    if (is_among(kRoundsKeys, entry.key))
+    if (std::ranges::contains(known, entry.key)) continue;
+    if (std::ranges::contains(kRoundsKeys, entry.key))
       refuse_entry(entry, "key \"" + entry.key + "\" is for rounds; add \"rounds\", or remove it");
-    if (is_among(kExchangeKeys, entry.key))
+    if (std::ranges::contains(kExchangeKeys, entry.key))
       refuse_entry(entry, "key \"" + entry.key + "\" is for one exchange; remove it or \"rounds\"");
     refuse_entry(entry, unknown_key(entry.key, known));
   }
@@ -148,7 +144,7 @@ void refuse_beyond_sums(const TomlValue& file) {
   if (const TomlEntry* rule = entry_in("rule", "name"); rule && rule->value.scalar.is_string()) {
     const std::string name = rule->value.scalar;
     const bool waits = rounds::rule_info(name).pace == rounds::Pace::rounds;
-    if (!is_among(kSummedRules, name)) {
+    if (!std::ranges::contains(kSummedRules, name)) {
       refuse_entry(*rule, "the " + std::string(waits ? "robust" : "asynchronous") + " rule " +
                               name +
                               " needs each site's change by itself, but sites give only a total; "
@@ -169,7 +165,7 @@ void refuse_beyond_sums(const TomlValue& file) {
     refuse_entry(*rank, "sites send every number; remove adapters");
   if (const TomlEntry* sample = file.find("sample")) {
     for (const TomlEntry& entry : sample->value.table) {
-      if (!is_among(kSiteSampleKeys, entry.key))
+      if (!std::ranges::contains(kSiteSampleKeys, entry.key))
         refuse_entry(entry, "for sites, [sample] has only " + join(kSiteSampleKeys, ", "));
     }
   }
@@ -189,8 +185,9 @@ void slow_down_for_depths(const TomlValue& file, const Study& study, TrainSpec& 
 
 void read_rounds_keys(TomlValue file, const std::string& name, Study& study) {
   refuse_beyond_sums(file);
-  std::erase_if(file.table,
-                [](const TomlEntry& entry) { return !is_among(kRoundsKeys, entry.key); });
+  std::erase_if(file.table, [](const TomlEntry& entry) {
+    return !std::ranges::contains(kRoundsKeys, entry.key);
+  });
   file.table.push_back(
       parse_toml("nodes = " + std::to_string(study.terms.sites.size()), name).table.front());
   JobFile read = job_file_of(file, name, "http://sites.invalid");

@@ -139,7 +139,7 @@ ObjectColumns::ObjectColumns(bool in_micrometres) : in_micrometres_(in_micrometr
 void ObjectColumns::add(const ObjectTable& table) {
   if (!table.levels.empty()) bits_.insert(table.bits);
   for (const std::string& name : table.channels) {
-    if (std::ranges::count(channels_, name) > 0) continue;
+    if (std::ranges::contains(channels_, name)) continue;
     channels_.push_back(name);
     for (const char* kind : kColumnsOfChannel) titles_.push_back(kind + name);
   }

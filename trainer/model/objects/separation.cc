@@ -23,7 +23,7 @@ PerLabel<bool> flags_of_classes(const ModelCard& card, const Separated& separate
 }  // namespace
 
 bool Separated::has(const std::string& name) const {
-  return by == By::nothing || std::ranges::count(classes, name) > 0;
+  return by == By::nothing || std::ranges::contains(classes, name);
 }
 
 Separated separated_by(const ModelCard& card, const std::vector<std::string>& by_shape,
@@ -36,13 +36,13 @@ Separated separated_by(const ModelCard& card, const std::vector<std::string>& by
     throw Error(Errc::usage, "this model has learned to separate its objects; leave out " +
                                  spelled("--separate"));
   for (const std::string& name : by_shape) {
-    if (std::ranges::count(card.classes, name) == 0)
+    if (!std::ranges::contains(card.classes, name))
       throw Error(Errc::usage, spelled("--separate") + ": " + is_none_of(name, card.classes));
   }
   if (!has_depths && by_shape.empty()) return {};
   Separated made{has_depths ? Separated::By::depth : Separated::By::shape};
   for (const std::string& name : card.classes) {
-    if (has_depths ? !is_ground(card.labels, name) : std::ranges::count(by_shape, name) > 0)
+    if (has_depths ? !is_ground(card.labels, name) : std::ranges::contains(by_shape, name))
       made.classes.push_back(name);
   }
   if (!has_depths) made.least_area = least_area > 0 ? least_area : kUsualLeastArea;

@@ -240,7 +240,7 @@ NamedPath with_other_channels(const fs::path& path, const std::vector<std::strin
     names.push_back(entry.path().filename().string());
   std::ranges::sort(names);
   for (const ChannelField& field : find_channel_fields(names, marks).fields) {
-    if (std::ranges::count(field.files, path.filename().string()) > 0)
+    if (std::ranges::contains(field.files, path.filename().string()))
       return named_field(folder, field, path.string());
   }
   return {path.string(), path};

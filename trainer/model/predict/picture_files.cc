@@ -19,7 +19,7 @@ bool are_of_one_image(const std::string& marks, const std::string& others) {
   const std::vector<std::string> known = split_text(marks, ' ');
   std::set<std::string> shared, own;
   for (const std::string& mark : split_text(others, ' ')) {
-    if (!mark.empty()) (std::ranges::count(known, mark) > 0 ? shared : own).insert(mark);
+    if (!mark.empty()) (std::ranges::contains(known, mark) ? shared : own).insert(mark);
   }
   return !shared.empty() && own.size() <= 1;
 }

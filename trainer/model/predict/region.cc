@@ -67,7 +67,7 @@ RegionRule::RegionRule(std::string text) : text_(std::move(text)) {
     box_ = box_of_region(text_);
   } else if (const std::string problem = pattern_problem(text_); !problem.empty()) {
     throw Error(Errc::usage, spelled("--region") + " " + problem);
-  } else if (text_.find('{') == std::string::npos) {
+  } else if (!text_.contains('{')) {
     throw Error(Errc::not_found, text_ + ": this file does not exist; " + spelled("--region") +
                                      " takes X,Y,WIDTH,HEIGHT, a file of outlines, or a pattern "
                                      "such as '{dir}/{stem}.geojson'");

@@ -95,8 +95,8 @@ MicroscopeNotes from_hitachi(std::string_view wide, const PictureSize& size) {
   const std::string text = recode_to_utf8(wide, "UTF-16LE").text;
   const double columns = number_after(text, "DataSize=");
   const double pixel = kNanometre * number_after(text, "PixelSize=");
-  const bool is_of_hitachi = text.find("Condition=Vacc") != std::string::npos ||
-                             text.find("DataDisplayCombine=") != std::string::npos;
+  const bool is_of_hitachi =
+      text.contains("Condition=Vacc") || text.contains("DataDisplayCombine=");
   if (!is_of_hitachi || (columns > 0 && columns != size.width)) return {};
   return {pixel, number_after(text, "DataDisplayCombine=") == 1 ? -1 : 0};
 }

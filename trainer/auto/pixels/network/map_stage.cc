@@ -175,7 +175,7 @@ void MapStage::keep_classifier() const {
   learned.test.trial = without_held(*all);
   learned.test.trial.more_groups = all;
   std::erase_if(learned.test.examples, [&](const MapExample& one) {
-    return std::ranges::count(learned.test.trial.names, one.name) == 0;
+    return !std::ranges::contains(learned.test.trial.names, one.name);
   });
   learned.test.verdict = judge_after(learned.test.trial, learned.test.verdict, true);
 }

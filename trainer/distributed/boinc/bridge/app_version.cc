@@ -54,7 +54,7 @@ std::vector<std::string> listed_files(const fs::path& folder) {
     for (const pugi::xml_node file : list.child("version").children("file"))
       files.emplace_back(file.child_value("physical_name"));
   }
-  const auto is_plain = [](const std::string& name) { return name.find('/') == std::string::npos; };
+  const auto is_plain = [](const std::string& name) { return !name.contains('/'); };
   if (!files.empty() && std::ranges::all_of(files, is_plain)) return files;
   throw Error(Errc::bad_input, (folder / kFileList).string() +
                                    " is missing or damaged; copy or pack the application again");
