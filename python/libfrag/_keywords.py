@@ -4,11 +4,6 @@
 
 import typing
 
-if typing.TYPE_CHECKING:
-    from typing_extensions import Unpack as Unpack
-else:
-    Unpack = getattr(typing, "Unpack", list)  # Python 3.10 lacks it
-
 
 class AutoOptions(typing.TypedDict, total=False):
     anchor: object

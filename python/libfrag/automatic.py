@@ -9,11 +9,11 @@ import pathlib
 import warnings
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, Unpack
 
 from . import _class_values, _fragtrain
 from ._images import listed_images
-from ._keywords import AutoOptions, Unpack
+from ._keywords import AutoOptions
 from ._training_arrays import LabelledArrays
 from .dataset import Path, _texts
 from .events import Listener, Printer

@@ -8,12 +8,11 @@ import multiprocessing.context
 import operator
 import os
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any, TypedDict
+from typing import Any, TypedDict, Unpack
 
 import numpy as np
 
 from . import _native
-from ._keywords import Unpack
 
 
 Path = str | os.PathLike[str]

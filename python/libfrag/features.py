@@ -7,13 +7,13 @@ import json
 import os
 import pathlib
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, Unpack
 
 import numpy as np
 from numpy.typing import NDArray
 
 from . import _fragtrain, _native, hdf5
-from ._keywords import EmbedOptions, Unpack
+from ._keywords import EmbedOptions
 from .dataset import Path, _texts
 from .errors import Error
 

@@ -9,13 +9,13 @@ import time
 import warnings
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Unpack
 
 import numpy as np
 from numpy.typing import NDArray
 
 from . import _native
-from ._keywords import SubmitOptions, Unpack
+from ._keywords import SubmitOptions
 from ._tensors import Weights, tensors_of, weights_of
 from .dataset import Path
 from .errors import Error

@@ -8,7 +8,7 @@ import pathlib
 import tempfile
 import warnings
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Any, Literal, TypedDict, overload
+from typing import Any, Literal, TypedDict, Unpack, overload
 
 import numpy as np
 import numpy.typing as npt
@@ -16,7 +16,7 @@ import numpy.typing as npt
 from . import _class_values, _fragtrain
 from ._class_values import Value
 from ._images import Samples, is_array, is_path, listed_images, samples_of
-from ._keywords import EvaluateOptions, ExportOptions, PredictOptions, ReportOptions, Unpack
+from ._keywords import EvaluateOptions, ExportOptions, PredictOptions, ReportOptions
 from ._server import Server, wire_text
 from ._training_arrays import LabelledArrays
 from .dataset import Path

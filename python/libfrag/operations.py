@@ -7,10 +7,10 @@ import os
 import warnings
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, Unpack
 
 from . import _fragtrain, _native
-from ._keywords import CutOptions, Unpack
+from ._keywords import CutOptions
 from .dataset import Path
 from .events import Event
 from .model import Model

@@ -14,11 +14,6 @@ OPENING = '''\
 """The keywords that functions pass on, so that type checkers find misspelt ones."""
 
 import typing
-
-if typing.TYPE_CHECKING:
-    from typing_extensions import Unpack as Unpack
-else:
-    Unpack = getattr(typing, "Unpack", list)  # Python 3.10 lacks it
 '''
 OF_MODEL = "device precision threads"
 # The module and the command of each function, and the options that it does not pass on.

@@ -7,7 +7,8 @@
 #
 #   tests/packages/pip_test.sh wheels [RELEASE]
 #       from build/packages, as a user of a bare Debian (default: trixie). Needs root, mmdebstrap,
-#       and wheels for that release's Python: ./package --wheel python3.13
+#       a python3.15 that can be copied there, such as conda-forge's, and its wheels:
+#       ./package --wheel python3.15
 #   tests/packages/pip_test.sh git
 #       from the last commit, compiled on this machine, which needs curl, jq and nginx
 set -euo pipefail
@@ -15,7 +16,7 @@ source=$(realpath "$(dirname "$0")/../..")
 
 # use PIP_ARGUMENTS...: runs in an empty folder; `source` has the documents and this script.
 use() {
-  python3 -m venv env
+  python3.15 -m venv env
   env/bin/pip install --progress-bar off --no-compile "$@" tifffile timm
   env/bin/frag doctor
   export FRAG_BIN_DIR=$PWD/env/bin FRAG_SOURCE_DIR=$source
@@ -38,14 +39,17 @@ case ${1:-} in
     use "git+file://$source" "git+file://$source#subdirectory=trainer"
     ;;
   wheels)
-    "$source/tests/packages/bare_root.sh" "${2:-trixie}" python3-venv,jq,nginx \
-      "as-user /opt/source/tests/packages/pip_test.sh user" "$source"/build/packages/*.whl
+    tar -C "$(python3.15 -c 'import sys; print(sys.base_prefix)')" -cf "$work/python.tar" .
+    "$source/tests/packages/bare_root.sh" "${2:-trixie}" jq,nginx \
+      "as-user /opt/source/tests/packages/pip_test.sh user" "$source"/build/packages/*.whl \
+      "$work/python.tar"
     ;;
   user)
     export PIP_NO_CACHE_DIR=1
     cd "$work"
-    python=$(python3 -c 'import sys; print("cp%d%d" % sys.version_info[:2])')
-    use /packages/libfrag{-*-"$python",_train,_worker}-*.whl
+    mkdir python && tar -C python -xf /packages/python.tar
+    PATH=$PATH:$work/python/bin # last, so that its other programs replace none of Debian's
+    use /packages/libfrag{-*-cp315,_train,_worker}-*.whl
     env/bin/fragworker --help
     ;;
   *) sed -n '4,/^set /s/^# \{0,1\}//p' "$0" >&2; exit 2 ;;
