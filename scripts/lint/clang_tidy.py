@@ -99,9 +99,10 @@ def package_versions() -> str:
 
     def matters(name: str) -> bool:
         has_headers = name in ours and (name.endswith("-dev") or name == "catch2")
-        return has_headers or bool(re.fullmatch(rf"{PROGRAM}|libc6-dev|libstdc\+\+.*-dev", name))
+        return has_headers or bool(re.fullmatch(rf"{PROGRAM}|libc6-dev", name))
 
-    return " ".join(line for line in lines if matters(line.split()[0]))
+    of_cpp = output_of("g++", "-dumpfullversion")  # its standard library is not Debian's
+    return " ".join([of_cpp, *(line for line in lines if matters(line.split()[0]))])
 
 
 def command_for(program: list[str], file: Path, flags: Sequence[str]) -> list[str]:

@@ -14,12 +14,12 @@ from pathlib import Path
 from project import CACHE, ROOT, output_of
 
 # Debian 12 has no ruff, and its ESLint cannot parse `?.`. mypy reads the types of numpy.
-FROM_PYPI = ("ruff==0.17.8", "mypy==2.5.0", "numpy==2.2.6")
-FROM_NPM = ("eslint@9.39.1", "@eslint/js@9.39.1", "globals@17.15.1")
+FROM_PYPI = ("ruff==0.17.8", "mypy==2.5.0", "numpy==2.6.0")
+FROM_NPM = ("eslint@10.17.0", "@eslint/js@10.0.1", "globals@17.16.0")
 
 
 def debian_packages() -> None:
-    """Installs clang-tidy, ShellCheck, pip, npm, and all that CMake looks for."""
+    """Installs clang-tidy, ShellCheck, and all that CMake looks for."""
     output_of(ROOT / "install-packages", "--run", "--build", "--lint")
 
 
@@ -45,7 +45,7 @@ def node_modules() -> Path:
 
 def install_once(packages: tuple[str, ...], install: Callable[[Path], None]) -> Path:
     """Returns a folder whose name depends on the versions, so that checkouts can differ in them."""
-    name = hashlib.sha256(" ".join(packages).encode()).hexdigest()[:16]
+    name = hashlib.sha256(" ".join((sys.version, *packages)).encode()).hexdigest()[:16]
     folder = CACHE.joinpath("lint-tools").resolve() / name
     folder.parent.mkdir(parents=True, exist_ok=True)
     with folder.with_suffix(".lock").open("w") as lock:
