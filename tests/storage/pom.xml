@@ -8,13 +8,13 @@
     <dependency>
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-minicluster</artifactId>
-      <version>3.3.6</version>
+      <version>3.5.0</version>
     </dependency>
     <!-- The cluster needs it to start. -->
     <dependency>
       <groupId>org.mockito</groupId>
       <artifactId>mockito-core</artifactId>
-      <version>2.28.2</version>
+      <version>5.25.0</version>
     </dependency>
   </dependencies>
 </project>
