@@ -33,11 +33,10 @@ jobs:
       XDG_CACHE_HOME: /var/cache/ci
       CCACHE_MAXSIZE: 1G
     steps:
-      - name: Install what the checkout and tests/install-others need
+      - name: Install what the checkout needs
         run: |
           apt-get update -q
-          apt-get install -q -y --no-install-recommends \
-            ca-certificates default-jdk-headless git maven procps python3-pip zstd
+          apt-get install -q -y --no-install-recommends ca-certificates git procps zstd
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
           git config --global --add safe.directory "$GITHUB_WORKSPACE/.git" # ./release clones it
       - name: Randomise addresses no more than Debian 12's sanitizers allow
@@ -51,6 +50,7 @@ jobs:
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
+      - run: .github/install-toolchain
       - uses: actions/cache@v4
         with:
           # The torch of the wheels would fill the repository's cache.
