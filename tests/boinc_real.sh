@@ -12,4 +12,5 @@ set -euo pipefail
 tests=$(dirname "$(realpath "$0")")
 export FRAG_BIN_DIR=${FRAG_BIN_DIR:-$tests/../build/release/bin} PYTHONPATH=$tests/programs
 # Faults slow the first rounds down; the later ones show how long a round takes.
-exec /usr/bin/python3 -B "$tests/programs/fragtrain/boinc_test.py" 4 7 "$(realpath "$1")" "${2%/}" "$3"
+exec /usr/bin/python3 -B "$tests/programs/fragtrain/boinc_test.py" 4 7 \
+  "$(realpath "$1")" "${2%/}" "$3"

@@ -9,13 +9,11 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypeVar
 
 from project import CACHE, CONFIGS, PROCESSORS, ROOT, run
 
 PASSED = CACHE / "lint-passed"
 SCRIPTS = tuple(CONFIGS.glob("*.py"))
-Work = TypeVar("Work")
 
 
 @dataclass
@@ -59,7 +57,9 @@ def perform(jobs: list[Job], runner: Runner) -> Iterator[Result]:
         yield job, findings
 
 
-def in_parallel(check: Callable[[Work], list[Result]], work: Iterable[Work]) -> Iterator[Result]:
+def in_parallel[Work](
+    check: Callable[[Work], list[Result]], work: Iterable[Work]
+) -> Iterator[Result]:
     with ThreadPoolExecutor(PROCESSORS) as pool:
         for results in pool.map(check, work):
             yield from results

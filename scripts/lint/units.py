@@ -38,7 +38,7 @@ class Unit:
     # The files that define each type. With two in different namespaces, its name is ambiguous.
     types: dict[str, set[Path]]
 
-    def accepts(self, other: "Unit") -> bool:
+    def accepts(self, other: Unit) -> bool:
         return (
             self.lines + other.lines <= MOST_LINES
             and kind_of(self.sources[0]) == kind_of(other.sources[0])
@@ -47,7 +47,7 @@ class Unit:
             and all(self.types.get(name, files) == files for name, files in other.types.items())
         )
 
-    def add(self, other: "Unit") -> None:
+    def add(self, other: Unit) -> None:
         self.sources += other.sources
         self.lines += other.lines
         self.names |= other.names

@@ -165,7 +165,7 @@ async def probe(server, path, method="GET"):
     link = Link(server.port)
     try:
         return (await asyncio.wait_for(link.once(method, path), 10))[:2]
-    except asyncio.TimeoutError:
+    except TimeoutError:
         return "timeout", b""
     finally:
         link.close()

@@ -17,11 +17,11 @@ import statistics
 import subprocess
 import sys
 import time
+import tomllib
 from collections import defaultdict
 from dataclasses import dataclass
 from pathlib import Path
 
-import tomllib
 from hosts import POOR, Hosts, Link
 from pixels import dice_per_image, run
 from services import until

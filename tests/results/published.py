@@ -3,11 +3,11 @@
 
 import hashlib
 import re
+import tomllib
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import tomllib
 from bench import ROOT, Bench
 from chart import line_chart
 

@@ -16,12 +16,11 @@ import shutil
 import signal
 import sys
 import time
+import tomllib
 import zlib
 from collections import Counter, defaultdict
 from pathlib import Path
 from statistics import mean
-
-import tomllib
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
 

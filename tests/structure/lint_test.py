@@ -14,6 +14,7 @@ from pathlib import Path
 
 SOURCE = Path(os.environ.get("FRAG_SOURCE_DIR") or Path(__file__).resolve().parents[2])
 COPIED = ("lint", "install-packages", ".clang-tidy", ".gitignore", "CMakePresets.json")
+COPIED += (".python-version",)
 
 
 def functions(word, count=20):
