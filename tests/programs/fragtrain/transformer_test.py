@@ -200,7 +200,7 @@ def check_names_of_meta(lab):
 
 
 def check_names_of_transformers(lab):
-    model = random_model(norm_layer=lambda width: torch.nn.LayerNorm(width, eps=0.01))
+    model = random_model(norm_layer=lambda width, **_: torch.nn.LayerNorm(width, eps=0.01))
     tensors = {}
     for name, tensor in renamed(with_larger_positions(model, size=4), TRANSFORMERS).items():
         parts = ("query", "key", "value") if "qkv" in name else ("",)
