@@ -39,7 +39,7 @@ install_packages() {
   else
     echo "This build uses conda-forge's packages."
     echo "To use Debian's, be root on Debian 12 or 13, with GCC 16 and CMake 4.4 on the PATH."
-    echo "The first run downloads 0.8 GB, and fills 4 GB in ${XDG_CACHE_HOME:-~/.cache}/libfrag."
+    echo "The first run downloads 0.9 GB, and fills 5 GB in ${XDG_CACHE_HOME:-~/.cache}/libfrag."
     step "Installing conda-forge's packages" "$builds/packages.log" with_packages true
   fi
 }
