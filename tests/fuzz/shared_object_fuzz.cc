@@ -9,4 +9,5 @@ FRAG_FUZZ(bytes) {
   frag::bridge::SharedObject object("library", std::string(bytes));
   object.stop_needing([](const std::string& library) { return library.starts_with("libm."); });
   object.needed();
+  object.loaded_bytes();
 }

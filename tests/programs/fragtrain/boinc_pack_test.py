@@ -9,6 +9,7 @@ import ctypes
 import json
 import os
 import random
+import re
 import shutil
 import struct
 import subprocess
@@ -61,6 +62,8 @@ def check_licenses(version):
     for library, license_name, package, source in rows:
         assert not license_name.startswith("GPL") or license_name.endswith("exception"), library
         assert f"==== /usr/share/doc/{package}/copyright ====" in text and "=" in source, library
+    (of_cpp,) = (row[3] for row in rows if row[0] == "libstdc++.so.6")
+    assert re.match(r"(gcc-\d+=|GCC=\(.*\) )\d+\.", of_cpp), of_cpp
     assert "GNU LESSER GENERAL PUBLIC LICENSE" in text
     if Path("/etc/debian_version").read_text().startswith("12"):
         assert [row[0] for row in rows if row[1] == "see below"] == []

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/distributed/boinc/bridge/notices.h"
 
+#include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 
@@ -20,9 +22,12 @@ University of Cincinnati), and carries the libraries below as separate files.
 
 They come from packages of Debian or of a system based on it. On that system, the command
 `apt-get source SOURCE=VERSION` gets their source code; https://snapshot.debian.org keeps all
-versions of Debian. Their code is unchanged. In some, `fragboinc` has removed other libraries from
-the tables for the loader; trainer/distributed/boinc/bridge/shared_object.cc of libfrag is the
-source of that.
+versions of Debian. Their code is unchanged. `fragboinc` has left out the parts that are not loaded,
+and in some it has removed other libraries from the tables for the loader;
+trainer/distributed/boinc/bridge/shared_object.cc of libfrag is the source of that.
+
+The source GCC=BUILD marks a library of GCC that is not Debian's build, although it has the licence
+of the named package. Its code is at https://gcc.gnu.org/releases.html.
 
 library, licence, package, SOURCE=VERSION
 )";
@@ -63,6 +68,20 @@ std::map<std::string, std::string> sources_of_packages() {
   return {rows.begin(), rows.end()};
 }
 
+// A GCC that is newer than the system's brings its own copies of these libraries.
+bool is_of_gcc(const std::string& name) {
+  constexpr std::array kNames{"libgcc_s", "libgfortran", "libgomp", "libquadmath", "libstdc++"};
+  return std::ranges::contains(kNames, name.substr(0, name.find(".so")));
+}
+
+// GCC writes its version into what it compiles, as in "GCC: (GNU) 16.2.0".
+std::string build_of_gcc(const fs::path& library) {
+  constexpr std::string_view kMark = "GCC: ";
+  const std::string bytes = read_file(library);
+  const std::size_t mark = bytes.find(kMark);
+  return mark == std::string::npos ? "unknown" : bytes.c_str() + mark + kMark.size();
+}
+
 std::string quoted_file(const fs::path& path) {
   if (!fs::exists(path))
     throw Error(Errc::not_found, "the licence " + path.string() + " is missing on this machine");
@@ -77,16 +96,18 @@ std::string notices_of(const Libraries& libraries) {
   std::string text = kPreface;
   std::set<fs::path> files;
   for (const auto& [name, path] : libraries) {
-    const auto owner = packages.find(path);
+    auto owner = packages.find(path);
+    const bool is_newer_gcc = owner == packages.end() && is_of_gcc(name);
+    const auto is_namesake = [&](const auto& file) { return file.first.filename() == name; };
+    if (is_newer_gcc) owner = std::ranges::find_if(packages, is_namesake);
     if (owner == packages.end())
       throw Error(
           Errc::not_found,
           path.string() +
               " is in no package, so its licence is unknown; use the Debian package fragtrain");
     const std::string &package = owner->second, license = license_of(name);
-    text +=
-        join({name, license.empty() ? "see below" : license, package, sources.at(package)}, ", ");
-    text += "\n";
+    const std::string source = is_newer_gcc ? "GCC=" + build_of_gcc(path) : sources.at(package);
+    text += join({name, license.empty() ? "see below" : license, package, source}, ", ") + "\n";
     files.insert(fs::path("/usr/share/doc") / package / "copyright");
   }
   // The packages' files only refer to these.

@@ -11,7 +11,7 @@
 namespace frag::bridge {
 
 // A text with each library's licence and source package, from Debian's records. Throws
-// Errc::not_found if a library does not belong to a package.
+// Errc::not_found if a library belongs neither to a package nor to GCC.
 std::string notices_of(const Libraries& libraries);
 
 // The libraries that python/wheel/licenses.csv does not list.

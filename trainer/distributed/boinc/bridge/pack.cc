@@ -61,7 +61,8 @@ fs::path learning_program() {
 std::string add_object(AppVersionWriter& writer, const fs::path& name, const fs::path& file) {
   SharedObject object(file);
   object.stop_needing(is_left_out);
-  return "place " + writer.add(name.filename(), object.bytes()) + " lib/" + name.string() + "\n";
+  const std::string stored = writer.add(name.filename(), object.loaded_bytes());
+  return "place " + stored + " lib/" + name.string() + "\n";
 }
 
 // Loading runs the libraries' constructors, which might call one that is left out.

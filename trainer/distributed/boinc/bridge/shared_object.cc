@@ -84,6 +84,20 @@ std::string SharedObject::text_at(std::uint64_t offset) const {
   return bytes_.c_str() + texts_.offset + offset;
 }
 
+std::string SharedObject::loaded_bytes() const {
+  auto file = read<Elf64_Ehdr>(0);
+  const Table segments{.offset = file.e_phoff, .size = file.e_phnum * sizeof(Elf64_Phdr)};
+  std::uint64_t end = std::max(sizeof file, segments.offset + segments.size);
+  for (const Elf64_Phdr& segment : read<Elf64_Phdr>(segments)) {
+    expect_inside(segment.p_offset, segment.p_filesz);
+    end = std::max(end, segment.p_offset + segment.p_filesz);
+  }
+  file.e_shoff = file.e_shnum = file.e_shstrndx = 0;
+  std::string loaded = bytes_.substr(0, end);
+  std::memcpy(loaded.data(), &file, sizeof file);
+  return loaded;
+}
+
 std::vector<std::string> SharedObject::needed() const {
   std::vector<std::string> names;
   for (const Elf64_Dyn& entry : read<Elf64_Dyn>(dynamic_))

@@ -22,6 +22,9 @@ class SharedObject {
 
   const std::string& bytes() const { return bytes_; }
 
+  // The part that the loader reads: without symbols for debuggers, and without a table of sections.
+  std::string loaded_bytes() const;
+
   // The libraries that are loaded with it, by names such as "libz.so.1".
   std::vector<std::string> needed() const;
 

@@ -39,6 +39,16 @@ TEST_CASE("a program starts without a library that it no longer needs") {
   CHECK_FALSE(loads("libcurl.so.4"));
 }
 
+TEST_CASE("a program starts without the parts that are not loaded") {
+  const bridge::SharedObject program("/bin/sh");
+  const std::string loaded = program.loaded_bytes();
+  CHECK(loaded.size() < program.bytes().size());
+
+  const test::TempDir dir;
+  bridge::write_executable(dir / "sh", loaded);
+  CHECK(run_child({"env", "./sh", "-c", "echo $((6 * 7))"}, dir.path()).starts_with("42"));
+}
+
 TEST_CASE("a shared object that needs none of the chosen libraries keeps its bytes") {
   bridge::SharedObject program("/bin/sh");
   const std::string before = program.bytes();
