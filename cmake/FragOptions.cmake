@@ -15,7 +15,12 @@ endif()
 # precompiled headers. Its cache is in ~/.cache/ccache.
 find_program(FRAG_CCACHE ccache)
 if(FRAG_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env
+  # ccache does not recognise GCC behind a script named c++, and would share no precompiled header.
+  set(kind auto)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    set(kind gcc)
+  endif()
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_COMPILERTYPE=${kind}
       CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1
       CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
       ${FRAG_CCACHE})
