@@ -3,6 +3,7 @@
 
 import re
 import tempfile
+import tomllib
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
@@ -11,7 +12,7 @@ from pathlib import Path
 import install
 from clang_tidy import analyzer, clang_tidy, in_units
 from jobs import Job, Result, Runner, one_by_one, together
-from project import CONFIGS, is_test, output_of
+from project import CONFIGS, ROOT, is_test, output_of
 
 SUFFIXES = {
     "C++": (".cc", ".h"),
@@ -44,17 +45,27 @@ def ruff(files: list[Path], _everything: set[Path]) -> list[Job]:
     ]
 
 
+def oldest_python(file: Path) -> str:
+    """The version in which this file must still run, such as "3.11"."""
+    settings = tomllib.loads((CONFIGS / "ruff.toml").read_text())
+    name = file.relative_to(ROOT)
+    older = settings["per-file-target-version"].items()
+    matching = (version for pattern, version in older if name.full_match(pattern))
+    return "3." + str(next(matching, settings["target-version"])).removeprefix("py3")
+
+
 def mypy(files: list[Path], everything: set[Path]) -> list[Job]:
     program, config = install.python_programs() / "mypy", CONFIGS / "mypy.ini"
     # Following imports would take as long as checking, so any module counts as imported.
     modules = [path for path in everything if path.suffix in SUFFIXES["Python"]]
-    inputs = [config, *(path for path in modules if not is_test(path))]
+    inputs = [config, CONFIGS / "ruff.toml", *(path for path in modules if not is_test(path))]
     # mypy starts slowly, but one run cannot take two modules of the same name.
     groups = defaultdict(list)
     for file in files:
-        groups[file.parent, file.suffix].append(file)
+        groups[file.parent, file.suffix, oldest_python(file)].append(file)
     return [
-        Job(group, [program, "--config-file", config, *group], inputs) for group in groups.values()
+        Job(group, [program, "--config-file", config, "--python-version", version, *group], inputs)
+        for (_, _, version), group in groups.items()
     ]
 
 
