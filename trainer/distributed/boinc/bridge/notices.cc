@@ -27,7 +27,8 @@ and in some it has removed other libraries from the tables for the loader;
 trainer/distributed/boinc/bridge/shared_object.cc of libfrag is the source of that.
 
 The source GCC=BUILD marks a library of GCC that is not Debian's build, although it has the licence
-of the named package. Its code is at https://gcc.gnu.org/releases.html.
+of the named package. Its code is at https://gcc.gnu.org/releases.html; the distributor that BUILD
+names has any changes.
 
 library, licence, package, SOURCE=VERSION
 )";
@@ -70,7 +71,8 @@ std::map<std::string, std::string> sources_of_packages() {
 
 // A GCC that is newer than the system's brings its own copies of these libraries.
 bool is_of_gcc(const std::string& name) {
-  constexpr std::array kNames{"libgcc_s", "libgfortran", "libgomp", "libquadmath", "libstdc++"};
+  constexpr std::array kNames{"libatomic", "libgcc_s",    "libgfortran",
+                              "libgomp",   "libquadmath", "libstdc++"};
   return std::ranges::contains(kNames, name.substr(0, name.find(".so")));
 }
 
