@@ -12,8 +12,8 @@ endif()
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
   message(FATAL_ERROR "libfrag needs GCC 16 or later, but ${CMAKE_CXX_COMPILER} is "
-                      "${CMAKE_CXX_COMPILER_VERSION}. Remove ${CMAKE_BINARY_DIR}, and then name a "
-                      "newer one in CXX, or put conda/run before the command.")
+                      "${CMAKE_CXX_COMPILER_VERSION}. Remove ${CMAKE_BINARY_DIR}, and then put a "
+                      "newer c++ first on the PATH, or conda/run before the command.")
 endif()
 
 # CI's compiler gives no warning, so there a warning can be an error for everybody. ./quickstart and
