@@ -35,7 +35,7 @@ as-user python3 -c 'import libfrag; print(libfrag.Dataset("gels.frag")[0][0].sha
 say "networks"
 references=(python3-torchvision python3-pip)
 apt-get install -qq --no-install-recommends "${references[@]}" >/dev/null
-as-user pip install -q --no-compile --no-deps --target timm timm==1.1.0
+as-user pip install -q --no-compile --no-deps --target timm timm==1.1.0 safetensors==0.8.0
 run_test python3 networks_test.py
 
 say "upgrade during a job of 4 workers"
