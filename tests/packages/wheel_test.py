@@ -18,8 +18,9 @@ LOADED = """
 import os, sys, numpy, shutil  # shutil loads Python's own libbz2 and liblzma
 known = {line.split()[-1] for line in open("/proc/self/maps")}
 import libfrag
+own = os.path.realpath(sys.prefix), os.path.realpath(sys.base_prefix) + "/lib/python"
 for path in {line.split()[-1] for line in open("/proc/self/maps")} - known:
-    if ".so" in path and not path.startswith((sys.prefix, sys.base_prefix + "/lib/python")):
+    if ".so" in path and not path.startswith(own):
         print(os.path.basename(path))
 """
 # The native module is all that differs between interpreters: arrays, errors and other processes.
