@@ -3,7 +3,6 @@
 
 import re
 import tempfile
-import tomllib
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
@@ -45,24 +44,20 @@ def ruff(files: list[Path], _everything: set[Path]) -> list[Job]:
     ]
 
 
-def oldest_python(file: Path) -> str:
-    """The version in which this file must still run, such as "3.11"."""
-    settings = tomllib.loads((CONFIGS / "ruff.toml").read_text())
-    name = file.relative_to(ROOT)
-    older = settings["per-file-target-version"].items()
-    matching = (version for pattern, version in older if name.full_match(pattern))
-    return "3." + str(next(matching, settings["target-version"])).removeprefix("py3")
+def python_of(file: Path) -> str:
+    """No test runs the pip worker in the oldest Python that it supports, so its types must fit."""
+    return "3.10" if file.is_relative_to(ROOT / "python/worker") else "3.14"
 
 
 def mypy(files: list[Path], everything: set[Path]) -> list[Job]:
     program, config = install.python_programs() / "mypy", CONFIGS / "mypy.ini"
     # Following imports would take as long as checking, so any module counts as imported.
     modules = [path for path in everything if path.suffix in SUFFIXES["Python"]]
-    inputs = [config, CONFIGS / "ruff.toml", *(path for path in modules if not is_test(path))]
+    inputs = [config, *(path for path in modules if not is_test(path))]
     # mypy starts slowly, but one run cannot take two modules of the same name.
     groups = defaultdict(list)
     for file in files:
-        groups[file.parent, file.suffix, oldest_python(file)].append(file)
+        groups[file.parent, file.suffix, python_of(file)].append(file)
     return [
         Job(group, [program, "--config-file", config, "--python-version", version, *group], inputs)
         for (_, _, version), group in groups.items()
