@@ -3,7 +3,7 @@
 # Each folder of libfrag/, server/ and trainer/ is a library; docs/explanation/architecture.md says
 # what it does. FRAG_TRAINER=OFF builds all but fragtrain, and needs no LibTorch.
 cmake_minimum_required(VERSION 4.4)
-project(libfrag VERSION 0.7.0 LANGUAGES C CXX)
+project(libfrag VERSION 0.8.0 LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_SOURCE_DIR}/cmake)
 if(DEFINED ENV{FRAG_CONDA})
