@@ -15,7 +15,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/split/audit.h"
-#include "libfrag/ingest/cut/group_notes.h"
+#include "libfrag/ingest/groups/group_notes.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "libfrag/report/table_output.h"
 #include "libfrag/similarity/view_search.h"

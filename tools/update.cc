@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // frag update: brings a dataset in line with its folder of images and its labels.
-#include "libfrag/ingest/update/update.h"
+#include "libfrag/ingest/cut/update.h"
 
 #include <algorithm>
 #include <array>

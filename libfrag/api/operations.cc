@@ -9,9 +9,9 @@
 #include "libfrag/base/notice.h"
 #include "libfrag/base/text.h"
 #include "libfrag/export/threads.h"
-#include "libfrag/ingest/cut/auto_tile.h"
 #include "libfrag/ingest/cut/cut.h"
 #include "libfrag/ingest/cut/plan.h"
+#include "libfrag/ingest/survey/auto_tile.h"
 #include "libfrag/ingest/survey/surveyed_cut.h"
 
 namespace frag {

@@ -14,8 +14,8 @@
 #include "libfrag/base/day.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/layout.h"
-#include "libfrag/ingest/cut/group_notes.h"
-#include "libfrag/ingest/cut/splits.h"
+#include "libfrag/ingest/groups/group_notes.h"
+#include "libfrag/ingest/split/splits.h"
 #include "libfrag/report/html.h"
 #include "libfrag/report/report_parts.h"
 

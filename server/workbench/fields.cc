@@ -10,7 +10,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/scattered.h"
-#include "libfrag/ingest/cut/group_channels.h"
+#include "libfrag/ingest/read/group_channels.h"
 #include "libfrag/ingest/survey/proposal.h"
 #include "libfrag/labels/file_walk.h"
 

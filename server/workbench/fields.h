@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/ingest/cut/channel_files.h"
+#include "libfrag/ingest/read/channel_files.h"
 #include "server/workbench/settings.h"
 
 namespace frag::workbench {

@@ -9,7 +9,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
-#include "libfrag/ingest/cut/channel_files.h"
+#include "libfrag/ingest/read/channel_files.h"
 #include "libfrag/labels/image_table.h"
 #include "libfrag/labels/tables/table_cells.h"
 #include "server/workbench/class_table.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "libfrag/export/fragment_table.h"
-#include "libfrag/ingest/cut/auto_tile.h"
+#include "libfrag/ingest/survey/auto_tile.h"
 #include "libfrag/labels/labels.h"
 #include "libfrag/labels/masks/mask_file.h"
 #include "libfrag/labels/outlines/shown_outlines.h"

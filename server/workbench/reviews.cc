@@ -9,7 +9,7 @@
 #include "libfrag/base/folder_change.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/message.h"
-#include "libfrag/ingest/cut/group_rule.h"
+#include "libfrag/ingest/read/group_rule.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
 #include "server/workbench/fields.h"

@@ -6,7 +6,7 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/recipe/label_pattern.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
-#include "libfrag/ingest/cut/early_split.h"
+#include "libfrag/ingest/read/early_split.h"
 #include "libfrag/ingest/survey/folder_survey.h"
 
 namespace frag::workbench {

@@ -17,7 +17,7 @@
 #include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/image/draw.h"
 #include "libfrag/image/formats/read.h"
-#include "libfrag/ingest/cut/prepared_file.h"
+#include "libfrag/ingest/read/prepared_file.h"
 
 namespace frag::workbench {
 

@@ -6,7 +6,7 @@
 #include "libfrag/dataset/source_pixels.h"
 #include "libfrag/export/fragment_table.h"
 #include "libfrag/image/encode.h"
-#include "libfrag/ingest/cut/examine.h"
+#include "libfrag/ingest/read/examine.h"
 #include "libfrag/report/on_screen.h"
 
 namespace frag::workbench {

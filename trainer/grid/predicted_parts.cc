@@ -12,7 +12,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/image/encode.h"
-#include "libfrag/ingest/cut/store_writer.h"
+#include "libfrag/ingest/store/store_writer.h"
 #include "trainer/data/feature_entries.h"
 #include "trainer/nn/network.h"
 

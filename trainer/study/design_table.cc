@@ -12,7 +12,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/ingest/update/old_sources.h"
+#include "libfrag/ingest/read/old_sources.h"
 #include "libfrag/labels/label_history.h"
 #include "libfrag/labels/tables/label_table.h"
 #include "libfrag/labels/tables/table_cells.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A recipe as a user gave it: a file and keys, in which the tile may be "auto". A Recipe always has
-// a number; ingest/cut/auto_tile.h chooses it. Immutable; thread-safe.
+// a number; ingest/survey/auto_tile.h chooses it. Immutable; thread-safe.
 #pragma once
 
 #include <cstdint>

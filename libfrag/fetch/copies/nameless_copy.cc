@@ -8,7 +8,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/origin.h"
-#include "libfrag/ingest/cut/store_writer.h"
+#include "libfrag/ingest/store/store_writer.h"
 
 namespace frag {
 namespace {

@@ -7,7 +7,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/notice.h"
 #include "libfrag/base/text.h"
-#include "libfrag/ingest/cut/label_notes.h"
+#include "libfrag/ingest/read/label_notes.h"
 
 namespace frag {
 namespace {

@@ -9,7 +9,7 @@
 #include <map>
 #include <string>
 
-#include "libfrag/ingest/cut/examine.h"
+#include "libfrag/ingest/read/examine.h"
 
 namespace frag {
 

@@ -12,8 +12,8 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/layout.h"
-#include "libfrag/ingest/cut/file_state.h"
-#include "libfrag/ingest/cut/prepared_file.h"
+#include "libfrag/ingest/read/file_state.h"
+#include "libfrag/ingest/read/prepared_file.h"
 
 namespace frag {
 namespace {

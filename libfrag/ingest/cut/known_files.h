@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "libfrag/dataset/folder.h"
-#include "libfrag/ingest/cut/anonymiser.h"
+#include "libfrag/ingest/read/anonymiser.h"
 #include "libfrag/labels/labels.h"
 
 namespace frag {

@@ -14,7 +14,7 @@
 
 #include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/ingest/cut/cut.h"
-#include "libfrag/ingest/cut/examine.h"
+#include "libfrag/ingest/read/examine.h"
 
 namespace frag {
 

@@ -22,7 +22,7 @@
 #include "libfrag/export/fragment_table.h"
 #include "libfrag/image/formats/formats.h"
 #include "libfrag/image/render.h"
-#include "libfrag/ingest/cut/examine.h"
+#include "libfrag/ingest/read/examine.h"
 
 namespace frag {
 namespace {

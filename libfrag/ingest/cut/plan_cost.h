@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "libfrag/dataset/catalog.h"
-#include "libfrag/ingest/cut/examine.h"
 #include "libfrag/ingest/cut/plan.h"
+#include "libfrag/ingest/read/examine.h"
 #include "libfrag/labels/labels.h"
 
 namespace frag {

@@ -8,7 +8,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/layout.h"
-#include "libfrag/ingest/cut/splits.h"
+#include "libfrag/ingest/split/splits.h"
 
 namespace frag {
 namespace fs = std::filesystem;

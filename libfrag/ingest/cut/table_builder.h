@@ -15,13 +15,13 @@
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/split/united_groups.h"
 #include "libfrag/dataset/tables.h"
-#include "libfrag/ingest/cut/anonymiser.h"
 #include "libfrag/ingest/cut/cut_options.h"
-#include "libfrag/ingest/cut/examine.h"
-#include "libfrag/ingest/cut/group_rule.h"
-#include "libfrag/ingest/cut/group_table.h"
 #include "libfrag/ingest/cut/known_files.h"
-#include "libfrag/ingest/cut/store_writer.h"
+#include "libfrag/ingest/groups/group_table.h"
+#include "libfrag/ingest/read/anonymiser.h"
+#include "libfrag/ingest/read/examine.h"
+#include "libfrag/ingest/read/group_rule.h"
+#include "libfrag/ingest/store/store_writer.h"
 #include "libfrag/labels/labels.h"
 
 namespace frag {

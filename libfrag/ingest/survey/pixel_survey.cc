@@ -14,7 +14,7 @@
 #include "libfrag/image/contrast.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/formats/read.h"
-#include "libfrag/ingest/cut/prepared_file.h"
+#include "libfrag/ingest/read/prepared_file.h"
 
 namespace frag {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "frag/cut.h"
 #include "libfrag/dataset/recipe/asked_recipe.h"
-#include "libfrag/ingest/survey/earlier_groups.h"
+#include "libfrag/ingest/groups/earlier_groups.h"
 #include "libfrag/ingest/survey/given_images.h"
 
 namespace frag {

@@ -9,12 +9,12 @@
 #include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/ingest/cut/early_split.h"
-#include "libfrag/ingest/cut/group_rule.h"
-#include "libfrag/ingest/survey/name_parts.h"
+#include "libfrag/ingest/groups/name_parts.h"
+#include "libfrag/ingest/groups/specimen_rule.h"
+#include "libfrag/ingest/read/early_split.h"
+#include "libfrag/ingest/read/group_rule.h"
+#include "libfrag/ingest/read/old_sources.h"
 #include "libfrag/ingest/survey/name_words.h"
-#include "libfrag/ingest/survey/specimen_rule.h"
-#include "libfrag/ingest/update/old_sources.h"
 #include "libfrag/labels/scan_notes.h"
 
 namespace frag {

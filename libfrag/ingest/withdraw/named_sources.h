@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "libfrag/dataset/catalog.h"
-#include "libfrag/ingest/cut/examine.h"
+#include "libfrag/ingest/read/examine.h"
 #include "libfrag/ingest/withdraw/withdraw.h"
 #include "libfrag/labels/labels.h"
 

@@ -14,13 +14,13 @@
 #include "libfrag/dataset/provenance/model_record.h"
 #include "libfrag/dataset/user_record.h"
 #include "libfrag/dataset/withdrawn.h"
-#include "libfrag/ingest/cut/examine.h"
 #include "libfrag/ingest/cut/existing.h"
-#include "libfrag/ingest/cut/staging.h"
 #include "libfrag/ingest/cut/table_builder.h"
-#include "libfrag/ingest/update/old_sources.h"
-#include "libfrag/ingest/update/store_repack.h"
-#include "libfrag/ingest/withdraw/key_pruning.h"
+#include "libfrag/ingest/read/examine.h"
+#include "libfrag/ingest/read/old_sources.h"
+#include "libfrag/ingest/store/key_pruning.h"
+#include "libfrag/ingest/store/staging.h"
+#include "libfrag/ingest/store/store_repack.h"
 #include "libfrag/ingest/withdraw/named_sources.h"
 
 namespace frag {

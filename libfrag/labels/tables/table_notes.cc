@@ -125,7 +125,7 @@ std::string spelling_key(const std::string& name) {
   return without_case(key);
 }
 
-// Letter case alone has its note in ingest/cut/group_notes.h.
+// Letter case alone has its note in ingest/groups/group_notes.h.
 std::string note_on_spellings(const ClassCells& classes) {
   std::map<std::string, std::string> first_of;
   std::vector<std::string> pairs;

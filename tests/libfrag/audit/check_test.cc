@@ -13,7 +13,7 @@
 #include "libfrag/image/resize.h"
 #include "libfrag/image/synth.h"
 #include "libfrag/ingest/cut/cut.h"
-#include "libfrag/ingest/cut/splits.h"
+#include "libfrag/ingest/split/splits.h"
 #include "tests/support/support.h"
 
 using namespace frag;

@@ -5,7 +5,7 @@
 
 #include "libfrag/dataset/folder.h"
 #include "libfrag/ingest/cut/cut.h"
-#include "libfrag/ingest/cut/splits.h"
+#include "libfrag/ingest/split/splits.h"
 #include "tests/support/support.h"
 
 using namespace frag;

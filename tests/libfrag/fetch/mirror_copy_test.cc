@@ -8,7 +8,7 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/signature.h"
 #include "libfrag/ingest/cut/cut.h"
-#include "libfrag/ingest/cut/splits.h"
+#include "libfrag/ingest/split/splits.h"
 #include "tests/libfrag/fetch/test_mirror.h"
 #include "tests/support/support.h"
 

@@ -9,7 +9,7 @@
 #include "libfrag/http/client/client.h"
 #include "libfrag/http/server/server.h"
 #include "libfrag/image/formats/read.h"
-#include "libfrag/ingest/cut/splits.h"
+#include "libfrag/ingest/split/splits.h"
 #include "tests/support/support.h"
 
 using namespace frag;

@@ -15,7 +15,7 @@
 #include "libfrag/dataset/user_record.h"
 #include "libfrag/ingest/cut/cut.h"
 #include "libfrag/ingest/cut/existing.h"
-#include "libfrag/ingest/update/update.h"
+#include "libfrag/ingest/cut/update.h"
 #include "trainer/auto/plan/choices.h"
 
 namespace frag::trainer {

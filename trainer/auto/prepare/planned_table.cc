@@ -6,8 +6,8 @@
 
 #include "frag/error.h"
 #include "libfrag/base/text.h"
-#include "libfrag/ingest/table/shown_table.h"
-#include "libfrag/ingest/update/old_sources.h"
+#include "libfrag/ingest/read/old_sources.h"
+#include "libfrag/ingest/survey/shown_table.h"
 #include "libfrag/labels/scan_notes.h"
 #include "trainer/auto/plan/choices.h"
 

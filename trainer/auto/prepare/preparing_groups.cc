@@ -9,7 +9,7 @@
 
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
-#include "libfrag/ingest/survey/source_groups.h"
+#include "libfrag/ingest/groups/source_groups.h"
 #include "trainer/auto/plan/choices.h"
 
 namespace frag::trainer {

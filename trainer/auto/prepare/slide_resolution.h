@@ -5,7 +5,7 @@
 
 #include <optional>
 
-#include "libfrag/ingest/cut/survey.h"
+#include "libfrag/ingest/read/survey.h"
 
 namespace frag::trainer {
 

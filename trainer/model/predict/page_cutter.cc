@@ -14,7 +14,7 @@
 #include "libfrag/dataset/features/feature_store.h"
 #include "libfrag/dataset/withdrawn.h"
 #include "libfrag/image/channel_names.h"
-#include "libfrag/ingest/cut/examine.h"
+#include "libfrag/ingest/read/examine.h"
 #include "trainer/data/dyes.h"
 #include "trainer/data/input_match.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/ingest/cut/group_rule.h"
+#include "libfrag/ingest/read/group_rule.h"
 #include "trainer/model/predict/picture.h"
 
 namespace frag::trainer {

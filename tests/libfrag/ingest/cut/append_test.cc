@@ -13,7 +13,7 @@
 #include "libfrag/dataset/sampling/sampler.h"
 #include "libfrag/image/pixel_digest.h"
 #include "libfrag/ingest/cut/cut.h"
-#include "libfrag/ingest/cut/splits.h"
+#include "libfrag/ingest/split/splits.h"
 #include "tests/support/support.h"
 
 using namespace frag;

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Places the images that join a dataset with those that they belong to: by the rule of its groups,
+// and as copies. Every cut and update that adds to a dataset passes here. Belongs to one thread.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "libfrag/dataset/folder.h"
+#include "libfrag/dataset/split/united_groups.h"
+#include "libfrag/ingest/cut/cut_options.h"
+#include "libfrag/ingest/groups/next_source.h"
+#include "libfrag/labels/labels.h"
+
+namespace frag {
+
+struct Arrivals {
+  std::vector<SourcePair> ties;  // of sources whose groups must be united
+  std::vector<std::string> notes;
+};
+
+// Errc::bad_input names a source that would join two splits. Unless `follows_moves`, Errc::usage
+// names a new source that is a stored one whose file has moved.
+Arrivals place_arrivals(const DatasetFolder& old, const std::vector<NextSource>& next,
+                        const CutOptions& options, const SourceScan& scan, bool follows_moves);
+
+}  // namespace frag

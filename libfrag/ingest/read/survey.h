@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The sources that a folder of images gives under a recipe, from headers alone.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "libfrag/ingest/read/examine.h"
+
+namespace frag {
+
+// The sources of one entry of a scan. They have no fragments yet, and placeholders for digests.
+struct Headers {
+  std::vector<ExaminedSource> sources;
+  std::vector<Notice> problems;
+};
+
+struct Survey {
+  SourceScan scan;
+  std::vector<Headers> headers;  // by file of the scan
+};
+
+// Reads on all cores, with a progress bar named `phase`. Vendor files are converted and channel
+// files joined for this. `other_columns` as in ScanOptions. Errors as scan_for_recipe().
+Survey survey_images(const std::filesystem::path& images, const Recipe& recipe,
+                     const std::string& phase, bool other_columns = false);
+
+}  // namespace frag
