@@ -11,9 +11,12 @@
 #include "libfrag/base/events.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/folder.h"
 #include "libfrag/ingest/cut/tell_skipped.h"
 #include "libfrag/ingest/recipe_options.h"
 #include "tools/commands.h"
+#include "tools/split_table.h"
+#include "tools/survey_options.h"
 
 namespace frag {
 namespace {
@@ -21,6 +24,7 @@ namespace {
 struct CutArguments {
   CutRequest cut;
   RecipeOptions recipe;
+  SurveyOptions survey;
   bool force = false;
   bool skip_bad = false;
   bool strict = false;
@@ -50,7 +54,9 @@ void print_summary(const CutRequest& options, const CutResult& result) {
   if (result.anonymous)
     std::cout << "key    " << key_file_of(options.dataset).string() << " (keep it secret)\n";
   if (!result.parent.empty()) std::cout << "parent " << result.parent << "\n";
-  std::cout << "id " << result.id << "\n";
+  std::cout << "id " << result.id << "\n\n";
+  print_splits(DatasetFolder(options.dataset).catalog());
+  std::cout << "\nspecimens: " << result.specimens << "\n";
 }
 
 Json cut_json(const CutRequest& options, const CutResult& result) {
@@ -69,13 +75,16 @@ Json cut_json(const CutRequest& options, const CutResult& result) {
           {"report", report_file_of(options.dataset).string()},
           {"key", result.anonymous ? Json(key_file_of(options.dataset).string()) : Json(nullptr)},
           {"notes", result.notes},
-          {"skipped", skipped}};
+          {"skipped", skipped},
+          {"splits", splits_json(DatasetFolder(options.dataset).catalog())},
+          {"specimens", result.specimens}};
 }
 
 void run(CutArguments& arguments) {
   CutRequest& cutting = arguments.cut;
   cutting.recipe = arguments.recipe.file;
   cutting.keys = arguments.recipe.keys;
+  cutting.survey = !arguments.survey.is_off;
   cutting.on_bad_image = arguments.strict ? OnBadImage::stop : OnBadImage::skip;
   cutting.on_existing = arguments.force ? OnExisting::replace : OnExisting::add;
   cutting.storage = arguments.strip      ? Storage::strip
@@ -118,8 +127,7 @@ void add_cut(cli::Command& program) {
   command.explain_surplus("give one folder of images that has a subfolder for each class");
   command.flag("--force", arguments->force,
                "Replace the dataset if it was cut from these images; they may change their splits");
-  command.flag("--survey", arguments->cut.survey,
-               "Choose classes, splits, groups, files and pixels by a survey of the images");
+  arguments->survey.add_to(command);
   command.flag("--strict", arguments->strict,
                "Stop at the first unusable image instead of leaving it out");
   command.flag("--skip-bad", arguments->skip_bad, "Exit with 0 although images were left out");

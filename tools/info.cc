@@ -83,7 +83,7 @@ void print_masks(const Catalog& catalog) {
       << "draws: the fragments that --balance masks can draw for the class; each counts once\n";
 }
 
-Json info_json(const Catalog& catalog, const std::vector<SplitCount>& counts) {
+Json info_json(const Catalog& catalog) {
   return {{"id", catalog.id()},
           {"parent", catalog.parent().empty() ? Json(nullptr) : Json(catalog.parent())},
           {"recipe", to_json(catalog.recipe())},
@@ -97,7 +97,7 @@ Json info_json(const Catalog& catalog, const std::vector<SplitCount>& counts) {
           {"stripped", catalog.stripped()},
           {"anonymous", catalog.anonymous()},
           {"in_place", catalog.in_place().empty() ? Json(nullptr) : Json(catalog.in_place())},
-          {"splits", to_json(catalog.splits(), counts)},
+          {"splits", splits_json(catalog)},
           {"masks", masks_json(catalog)}};
 }
 
@@ -120,7 +120,7 @@ void print_recipe(const Catalog& catalog) {
             << "labels     from " << name_of(recipe.labels.from) << "\n";
 }
 
-void print_info(const Catalog& catalog, const std::vector<SplitCount>& counts) {
+void print_info(const Catalog& catalog) {
   const std::set<std::string> kinds = pixel_kinds(catalog);
   const Json about = to_json(catalog.recipe().about);
   for (const auto& [key, text] : about.items())
@@ -136,7 +136,7 @@ void print_info(const Catalog& catalog, const std::vector<SplitCount>& counts) {
   if (catalog.kept() != catalog.fragments())
     std::cout << " kept, " << format_count(catalog.fragments() - catalog.kept()) << " left out";
   std::cout << "\n\n";
-  print_splits(counts);
+  print_splits(catalog);
   print_masks(catalog);
 }
 
@@ -158,11 +158,10 @@ void run(const InfoArguments& arguments) {
     std::cout << json_text(croissant(folder), 1) << "\n";
     return;
   }
-  const std::vector<SplitCount> counts = count_splits(folder.catalog());
   if (arguments.json) {
-    std::cout << json_text(info_json(folder.catalog(), counts)) << "\n";
+    std::cout << json_text(info_json(folder.catalog())) << "\n";
   } else {
-    print_info(folder.catalog(), counts);
+    print_info(folder.catalog());
   }
 }
 

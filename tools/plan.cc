@@ -22,9 +22,10 @@
 #include "libfrag/ingest/recipe_options.h"
 #include "libfrag/ingest/survey/auto_tile.h"
 #include "libfrag/ingest/survey/shown_table.h"
-#include "libfrag/ingest/survey/surveyed_cut.h"
+#include "libfrag/ingest/survey/surveyed_folder.h"
 #include "tools/commands.h"
 #include "tools/split_table.h"
+#include "tools/survey_options.h"
 
 namespace frag {
 namespace {
@@ -34,7 +35,7 @@ struct PlanOptions {
   std::string size;
   std::filesystem::path table_folder;
   std::uint64_t sources = 1;
-  bool survey = false;
+  SurveyOptions survey;
   bool skip_bad = false;
   bool json = false;
   RecipeOptions recipe;
@@ -200,13 +201,15 @@ void print_total(const Plan& plan, const Recipe& recipe) {
   std::cout << ", not the fragments (" << format_bytes(plan.raw_bytes) << " of pixels)\n";
 }
 
-void print_plan(const Plan& plan, const Recipe& recipe, bool of_images) {
+void print_plan(const Plan& plan, const Recipe& recipe, bool of_images, bool searches) {
   print_total(plan, recipe);
   print_counts("class", {plan.classes.begin(), plan.classes.end()}, plan.fragments);
   if (of_images && plan.sources > 0 && plan.classes.empty())
     std::cout
         << "\nclasses vary within sources: only frag cut counts them, and its splits may differ\n";
   print_counts("split", plan.splits, plan.fragments);
+  if (searches && plan.splits.size() > 1)
+    std::cout << "(frag cut also searches for copies and specimens, so its splits may differ)\n";
   print_angles(plan.angles);
   print_coverage(plan);
   print_cost(plan);
@@ -241,14 +244,14 @@ void run(PlanOptions& options) {
   const Recipe& recipe = settled.recipe;
   Plan plan;
   if (has_folder) {
-    const SurveyedCut surveyed({.images = options.input,
-                                .dataset = {},
-                                .recipe = options.recipe.file,
-                                .keys = options.recipe.keys,
-                                .survey = options.survey});
+    const SurveyedFolder surveyed(folder_request_of({.images = options.input,
+                                                     .dataset = {},
+                                                     .recipe = options.recipe.file,
+                                                     .keys = options.recipe.keys,
+                                                     .survey = !options.survey.is_off}));
     settled = settle_recipe(surveyed.recipe(), surveyed.images());
     plan = plan_folder(surveyed.images(), recipe);
-    plan.notes.insert(plan.notes.end(), surveyed.notes().begin(), surveyed.notes().end());
+    plan.notes.append_range(surveyed.all_notes());
     if (!options.table_folder.empty())
       plan.notes.push_back(write_planned_table(options.table_folder, surveyed.images(), recipe));
   } else {
@@ -263,7 +266,7 @@ void run(PlanOptions& options) {
   if (options.json) {
     std::cout << json_text(plan_json(plan, recipe)) << "\n";
   } else {
-    print_plan(plan, recipe, has_folder);
+    print_plan(plan, recipe, has_folder, !options.survey.is_off);
   }
   std::cout.flush();
   if (!plan.skipped.empty() && !options.skip_bad) {
@@ -288,8 +291,7 @@ void add_plan(cli::Command& program) {
       command.option("--size", options->size, "Size of each image in pixels, as in 2272x1704")
           .value_name("WxH");
   command.option("--sources", options->sources, "Number of images of that size").positive();
-  command.flag("--survey", options->survey,
-               "Choose classes, splits, files, channels and range by a survey of the images");
+  options->survey.add_to(command);
   command
       .option("--write-table", options->table_folder,
               "Write the table of images into this folder, to check or correct it")

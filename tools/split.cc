@@ -46,7 +46,7 @@ void run(const SplitArguments& arguments) {
   for (std::string& note : notes_on_groups(catalog)) notes.push_back(std::move(note));
   tell_notes(notes);
   if (arguments.json) {
-    const Json splits = to_json(catalog.splits(), count_splits(catalog));
+    const Json splits = splits_json(catalog);
     std::cout << json_text(
                      {{"id", id}, {"changed", id != before}, {"splits", splits}, {"notes", notes}})
               << "\n";
@@ -54,7 +54,7 @@ void run(const SplitArguments& arguments) {
   }
   std::cout << arguments.dataset << (id == before ? ": already has this split" : ": split changed")
             << "\n\n";
-  print_splits(count_splits(catalog));
+  print_splits(catalog);
   std::cout << "\nid " << id << "\n";
   if (id != before && !arguments.undo)
     std::cout << "frag split " << arguments.dataset << " --undo returns to " << before << "\n";

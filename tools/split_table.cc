@@ -2,19 +2,43 @@
 #include "tools/split_table.h"
 
 #include <algorithm>
-#include <iomanip>
+#include <format>
 #include <iostream>
+#include <map>
+#include <set>
 
 #include "libfrag/base/text.h"
 
 namespace frag {
 
-Json to_json(const std::vector<std::string>& splits, const std::vector<SplitCount>& counts) {
+namespace {
+
+// The number of groups, by split and class.
+auto count_specimens(const Catalog& catalog) {
+  using Place = std::pair<std::string_view, std::string_view>;
+  std::set<std::pair<Place, std::string_view>> seen;
+  std::map<Place, std::uint64_t> counts;
+  for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
+    for (const ClassRun& run : catalog.runs(i)) {
+      const Place place(catalog.sources().split(i), catalog.classes()[run.class_number]);
+      if (seen.emplace(place, catalog.sources().group(i)).second) ++counts[place];
+    }
+  }
+  return counts;
+}
+
+}  // namespace
+
+Json splits_json(const Catalog& catalog) {
+  const auto specimens = count_specimens(catalog);
   Json json = Json::object();
-  for (const std::string& split : splits) json[split] = Json::object();
-  for (const SplitCount& count : counts)
-    json[count.split][count.class_name] = {{"sources", count.sources},
-                                           {"fragments", count.fragments}};
+  for (const std::string& split : catalog.splits()) json[split] = Json::object();
+  for (const SplitCount& count : count_splits(catalog)) {
+    json[count.split][count.class_name] = {
+        {"sources", count.sources},
+        {"fragments", count.fragments},
+        {"specimens", specimens.at({count.split, count.class_name})}};
+  }
   return json;
 }
 
@@ -24,15 +48,18 @@ std::string padded(const std::string& text, std::size_t columns) {
   return text + std::string(letters < columns ? columns - letters : 1, ' ');
 }
 
-void print_splits(const std::vector<SplitCount>& counts) {
+void print_splits(const Catalog& catalog) {
   const auto row = [](const std::string& split, const std::string& name, const std::string& sources,
-                      const std::string& fragments) {
-    std::cout << padded(split, 10) << padded(name, 24) << std::right << std::setw(9) << sources
-              << std::setw(14) << fragments << "\n";
+                      const std::string& fragments, const std::string& specimens) {
+    std::cout << padded(split, 10) << padded(name, 24)
+              << std::format("{:>9}{:>14}{:>14}\n", sources, fragments, specimens);
   };
-  row("split", "class", "sources", "fragments");
-  for (const SplitCount& count : counts)
-    row(count.split, count.class_name, format_count(count.sources), format_count(count.fragments));
+  const auto specimens = count_specimens(catalog);
+  row("split", "class", "sources", "fragments", "specimens");
+  for (const SplitCount& count : count_splits(catalog)) {
+    row(count.split, count.class_name, format_count(count.sources), format_count(count.fragments),
+        format_count(specimens.at({count.split, count.class_name})));
+  }
 }
 
 }  // namespace frag

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The numbers of sources and fragments by split and class, as `frag info` and `frag split` print
-// them.
+// The numbers of sources, fragments and specimens by split and class, as `frag cut`, `frag info`
+// and `frag split` print them.
 #pragma once
 
 #include <string>
@@ -13,10 +13,10 @@
 namespace frag {
 
 // Prints a table to standard output.
-void print_splits(const std::vector<SplitCount>& counts);
+void print_splits(const Catalog& catalog);
 
-// {"train": {"cells": {"sources": 3, "fragments": 900}, ...}, ...}
-Json to_json(const std::vector<std::string>& splits, const std::vector<SplitCount>& counts);
+// {"train": {"cells": {"sources": 3, "fragments": 900, "specimens": 2}, ...}, ...}
+Json splits_json(const Catalog& catalog);
 
 // Appends spaces up to `columns` characters, and at least one. `text` is UTF-8.
 std::string padded(const std::string& text, std::size_t columns);

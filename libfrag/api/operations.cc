@@ -11,8 +11,9 @@
 #include "libfrag/export/threads.h"
 #include "libfrag/ingest/cut/cut.h"
 #include "libfrag/ingest/cut/plan.h"
+#include "libfrag/ingest/groups/source_groups.h"
 #include "libfrag/ingest/survey/auto_tile.h"
-#include "libfrag/ingest/survey/surveyed_cut.h"
+#include "libfrag/ingest/survey/surveyed_folder.h"
 
 namespace frag {
 namespace {
@@ -25,31 +26,43 @@ std::optional<std::vector<std::string>> asked_keys(const CutRequest& request) {
   return keys;
 }
 
-SurveyedCut survey_for_cut(const CutRequest& request) {
+SurveyedFolder survey_for_cut(const FolderRequest& request) {
   try {
-    return SurveyedCut(request);
+    return SurveyedFolder(request);
   } catch (const Error& error) {
     if (error.code() != Errc::interrupted) throw;
     throw Error(error.code(), error.what() + std::string("; run the same command again to resume"));
   }
 }
 
-CutResult cut_surveyed(const CutRequest& request, const SurveyedCut& surveyed) {
-  const bool adds = request.on_existing == OnExisting::add;
-  const SettledRecipe settled =
-      settle_recipe(surveyed.recipe(), surveyed.images(), adds ? request.dataset : "");
-  CutResult result = cut(CutOptions{.images = surveyed.images(),
-                                    .dataset = request.dataset,
-                                    .recipe = settled.recipe,
-                                    .asked_keys = asked_keys(request),
-                                    .on_bad_image = request.on_bad_image,
-                                    .on_existing = request.on_existing,
-                                    .storage = request.storage,
-                                    .anonymous = request.anonymous,
-                                    .groups = request.groups});
+CutResult cut_surveyed(const CutRequest& request, const SurveyedFolder& surveyed,
+                       const std::filesystem::path& grown) {
+  const SettledRecipe settled = settle_recipe(surveyed.recipe(), surveyed.images(), grown);
+  CutOptions options{.images = surveyed.images(),
+                     .dataset = request.dataset,
+                     .recipe = settled.recipe,
+                     .asked_keys = asked_keys(request),
+                     .on_bad_image = request.on_bad_image,
+                     .on_existing = request.on_existing,
+                     .storage = request.storage,
+                     .anonymous = request.anonymous,
+                     .groups = request.groups};
+  std::string specimens = grown.empty()
+                              ? "as stated, and else one for each image; nothing was searched"
+                              : "as in the dataset, whose groups new images follow";
+  std::vector<Notice> findings;
+  const auto show = [&](const SourceGroups& groups) {
+    specimens = groups.explanation();
+    findings = groups.warnings;
+    findings.append_range(groups.notes);
+  };
+  if (request.survey) options.search = {.asks = surveyed.has_chosen_splits(), .show = show};
+
+  CutResult result = cut(options);
+  result.specimens = specimens;
   settled.explain(result.notes);
-  result.notes.insert(result.notes.end(), surveyed.notes().begin(), surveyed.notes().end());
-  surveyed.group_sources(request, result);
+  result.notes.append_range(surveyed.all_notes());
+  for (const Notice& one : findings) result.notes.push_back(result.notices.add(one));
   return result;
 }
 
@@ -57,25 +70,28 @@ CutResult cut_surveyed(const CutRequest& request, const SurveyedCut& surveyed) {
 
 CutResult cut(const CutRequest& request) {
   const ThreadLimit threads(0);
-  const SurveyedCut surveyed = survey_for_cut(request);
+  const FolderRequest folder = folder_request_of(request);
+  const SurveyedFolder surveyed = survey_for_cut(folder);
   try {
-    return cut_surveyed(request, surveyed);
+    return cut_surveyed(request, surveyed, folder.dataset);
   } catch (const Error& error) {
-    if (error.code() != Errc::bad_input || surveyed.notes().empty()) throw;
-    throw Error(error.code(), error.what() + ("\n  " + join(surveyed.notes(), "\n  ")));
+    const std::vector<std::string> notes = surveyed.all_notes();
+    if (error.code() != Errc::bad_input || notes.empty() || !error.notice().answers.empty()) throw;
+    throw Error(error.code(), error.what() + ("\n  " + join(notes, "\n  ")));
   }
 }
 
 CutPlan plan(const CutRequest& request) {
   const ThreadLimit threads(0);
-  const SurveyedCut surveyed({.images = request.images,
-                              .dataset = {},
-                              .recipe = request.recipe,
-                              .keys = request.keys,
-                              .survey = request.survey});
+  const SurveyedFolder surveyed(folder_request_of({.images = request.images,
+                                                   .dataset = {},
+                                                   .recipe = request.recipe,
+                                                   .keys = request.keys,
+                                                   .groups = request.groups,
+                                                   .survey = request.survey}));
   const SettledRecipe settled = settle_recipe(surveyed.recipe(), surveyed.images());
   Plan found = plan_folder(surveyed.images(), settled.recipe);
-  found.notes.insert(found.notes.end(), surveyed.notes().begin(), surveyed.notes().end());
+  found.notes.append_range(surveyed.all_notes());
   settled.explain(found.notes);
   CutPlan plan{.sources = found.sources,
                .fragments = found.fragments,

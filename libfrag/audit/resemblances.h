@@ -4,14 +4,12 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
-#include "libfrag/dataset/folder.h"
+#include "libfrag/audit/fingerprints.h"
 #include "libfrag/dataset/split/united_groups.h"
-#include "libfrag/similarity/appearance.h"
-#include "libfrag/similarity/keypoints.h"
-#include "libfrag/similarity/view_search.h"
 
 namespace frag {
 
@@ -33,34 +31,17 @@ struct Resemblances {
 };
 
 struct ComparedSource {
+  std::string name;
   std::string pixels;  // their digest
   std::uint32_t class_number = 0;
   bool is_new = true;  // pairs of two that are not may be missed
 };
 
-class Comparison {
- public:
-  Comparison(std::vector<ComparedSource> sources, Sought sought);
+// What a search among so many sources needs of each.
+FingerprintParts parts_needed(Sought sought, std::size_t sources);
 
-  // If not, look_at() would do nothing.
-  bool needs_pictures() const { return compares_ || sought_ == Sought::overlaps; }
-  // May be called on several threads, once for each source. One that is never looked at is paired
-  // only with equal ones.
-  void look_at(std::uint32_t source, const Image& picture);
-  Resemblances finish() &&;
-
- private:
-  const std::vector<ComparedSource> sources_;
-  const Sought sought_;
-  const bool compares_;
-  std::vector<SourcePair> equal_;
-  std::vector<std::uint32_t> sketched_;  // the source of each sketch, ascending
-  std::vector<Sketch> sketches_;
-  std::vector<Keypoints> keypoints_;
-  std::vector<Appearance> appearances_;  // by source
-};
-
-// Decodes every source once, on all cores. Errors as check().
-Resemblances find_resemblances(const DatasetFolder& folder, Sought sought);
+// On all cores. A source without those parts is paired only with equal ones. Errc::interrupted.
+Resemblances find_resemblances(std::span<const ComparedSource> sources, const Fingerprints& prints,
+                               Sought sought);
 
 }  // namespace frag

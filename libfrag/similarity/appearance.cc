@@ -89,8 +89,12 @@ void describe_patterns(const cv::Mat1f& luma, std::vector<double>& numbers) {
 }  // namespace
 
 Appearance appearance_of(const Image& image) {
-  std::vector numbers{static_cast<double>(image.width()), static_cast<double>(image.height())};
-  const std::array<cv::Mat1f, 3> planes = planes_of(image);
+  return appearance_of(image, image.width(), image.height());
+}
+
+Appearance appearance_of(const Image& reduced, std::int64_t width, std::int64_t height) {
+  std::vector numbers{static_cast<double>(width), static_cast<double>(height)};
+  const std::array<cv::Mat1f, 3> planes = planes_of(reduced);
   for (const cv::Mat1f& plane : planes) describe_levels(plane, numbers);
   std::vector<cv::Mat> octaves;
   cv::buildPyramid(planes[0], octaves, kOctaves - 1);

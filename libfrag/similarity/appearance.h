@@ -15,6 +15,8 @@ using Appearance = std::array<float, 72>;
 
 // Takes about 1 ns per pixel and 1 ms.
 Appearance appearance_of(const Image& image);
+// The same from a reduced copy of an image that has this size.
+Appearance appearance_of(const Image& reduced, std::int64_t width, std::int64_t height);
 
 // Replaces each number by its rank among the images, from -0.5 to 0.5, so that all count equally.
 void rank_appearances(std::span<Appearance> images);

@@ -11,8 +11,11 @@
 namespace frag {
 namespace {
 
-constexpr std::int64_t kLongestEdge = 320;
-constexpr int kMostKeypoints = 150;
+// SIFT takes time by area. At this size, it pairs as many overlapping micrographs as at 320 pixels.
+constexpr std::int64_t kLongestEdge = 192;
+constexpr int kLayersOfOctave = 3;
+// Half of OpenCV's default, which leaves pale stains too few keypoints.
+constexpr double kLeastContrast = 0.02;
 
 Image reduced(const Image& image) {
   Image gray = image.bits() == 16 ? to_gray(to_8_bit(image)) : to_gray(image);
@@ -30,7 +33,9 @@ Keypoints keypoints_of(const Image& image) {
                        small.row(0), static_cast<std::size_t>(small.stride()));
   std::vector<cv::KeyPoint> found;
   cv::Mat descriptors;
-  cv::SIFT::create(kMostKeypoints)->detectAndCompute(pixels, {}, found, descriptors);
+  cv::SIFT::create(Keypoints::kMost, kLayersOfOctave, kLeastContrast)
+      ->detectAndCompute(pixels, {}, found, descriptors);
+  if (found.size() > Keypoints::kMost) found.resize(Keypoints::kMost);  // OpenCV keeps ties
   const auto edge = static_cast<double>(std::max(small.width(), small.height()));
   const std::complex<double> centre(static_cast<double>(small.width() - 1) / 2,
                                     static_cast<double>(small.height() - 1) / 2);
@@ -43,6 +48,7 @@ Keypoints keypoints_of(const Image& image) {
                                 std::polar(static_cast<double>(one.size) / edge, angle)});
   }
   if (!found.empty()) descriptors.reshape(1, 1).convertTo(keypoints.descriptors, CV_8U);
+  keypoints.descriptors.resize(found.size() * Keypoints::kNumbers);
   return keypoints;
 }
 

@@ -20,14 +20,14 @@ struct Keypoint {
 };
 
 struct Keypoints {
-  static constexpr int kNumbers = 128;
+  static constexpr int kNumbers = 128, kMost = 150;
 
   std::vector<Keypoint> points;
   std::vector<std::uint8_t> descriptors;  // kNumbers for each point
   double width = 1, height = 1;           // of the image, in its longer edges
 };
 
-// The 150 strongest keypoints; fewer if the image has little detail. Takes about 15 ms.
+// The kMost strongest keypoints; fewer if the image has little detail. Takes about 10 ms.
 Keypoints keypoints_of(const Image& image);
 
 // The keypoints of the image that is mirrored left-right.

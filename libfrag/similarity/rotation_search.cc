@@ -74,7 +74,7 @@ Similarity fit(std::span<const Match> matches) {
 
 // The largest number of matches that one similarity explains.
 std::vector<Match> largest_agreement(std::span<const Match> matches) {
-  constexpr double kNear = 0.03, kExact = 0.012, kLargestFactor = 2.5;  // 10 and 4 of 320 pixels
+  constexpr double kNear = 0.03, kExact = 0.012, kLargestFactor = 2.5;  // in longer edges
   std::vector<Match> best;
   for (const Match& match : matches) {
     std::vector<Match> some = agreeing(matches, similarity_of(match), kNear);
@@ -119,7 +119,7 @@ class RotationSearch {
     if (places_.size() <= kNeighbours) return pairs;
     progress.add(0);           // shows the phase while the index is built
     cv::theRNG() = cv::RNG();  // the trees are random, and must not depend on earlier work
-    cv::flann::Index index(all_, cv::flann::KDTreeIndexParams(4));
+    cv::flann::Index index(all_, cv::flann::KDTreeIndexParams(kTrees));
     std::vector<std::vector<RotatedPair>> found(images_.size());
     oneapi::tbb::parallel_for(0U, static_cast<std::uint32_t>(found.size()), [&](std::uint32_t i) {
       throw_if_stopped();
@@ -144,6 +144,8 @@ class RotationSearch {
 
  private:
   static constexpr int kNeighbours = 6;
+  // A short search misses some neighbours, but a pair needs only kFewestMatches of its many.
+  static constexpr int kTrees = 2, kLeaves = 16;
 
   void compare(cv::flann::Index& index, std::uint32_t image, const Keypoints& keypoints,
                bool mirrored, std::vector<RotatedPair>& pairs) const {
@@ -152,7 +154,7 @@ class RotationSearch {
     cv::Mat(keypoints.descriptors)
         .reshape(1, static_cast<int>(keypoints.points.size()))
         .convertTo(queries, CV_32F);
-    index.knnSearch(queries, found, distances, kNeighbours, cv::flann::SearchParams(32));
+    index.knnSearch(queries, found, distances, kNeighbours, cv::flann::SearchParams(kLeaves));
     std::map<std::uint32_t, std::vector<Match>> by_image;
     for (int row = 0; row < found.rows; ++row) {
       for (int k = 0; k < found.cols; ++k) {

@@ -23,7 +23,7 @@ struct RotatedPair {
   int share = 0;    // of these blocks, in thousandths, with keypoints that agree
 };
 
-// Pairs in order. Takes about 20 ms per image, and 80 KB of memory per image for an index.
+// Pairs in order. Takes about 5 ms per image, and 80 KB of memory per image for an index.
 // Errc::interrupted after a stop signal.
 std::vector<RotatedPair> find_rotated_views(std::span<const Keypoints> images);
 

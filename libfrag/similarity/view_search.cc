@@ -37,8 +37,8 @@ class ViewSearch {
   explicit ViewSearch(std::span<const Sketch> sketches)
       : sketches_(sketches), partners_(sketches.size()) {}
 
-  ViewPairs run() {
-    const std::vector<Candidate> candidates = find_candidates();
+  ViewPairs run(const std::function<bool(std::uint32_t)>& is_sought) {
+    const std::vector<Candidate> candidates = find_candidates(is_sought);
     ViewPairs result;
     result.candidates = candidates.size();
     const auto searched = static_cast<std::uint64_t>(
@@ -65,7 +65,8 @@ class ViewSearch {
     });
   }
 
-  std::vector<Candidate> find_candidates() const {
+  std::vector<Candidate> find_candidates(
+      const std::function<bool(std::uint32_t)>& is_sought) const {
     std::vector<std::uint32_t> images;
     std::vector<Outline> outlines;
     for (std::uint32_t i = 0; i < sketches_.size(); ++i) {
@@ -77,8 +78,10 @@ class ViewSearch {
     constexpr std::size_t kMany = 20'000;
     const OutlineIndex index(std::move(outlines), sketches_.size() > kMany ? 20 : 64);
     std::vector<std::vector<AlikeOutline>> found(images.size());
-    for_each("search", images.size(),
-             [&](std::size_t i) { found[i] = index.most_alike(static_cast<std::uint32_t>(i)); });
+    for_each("search", images.size(), [&](std::size_t i) {
+      if (!is_sought || is_sought(images[i]))
+        found[i] = index.most_alike(static_cast<std::uint32_t>(i));
+    });
     std::vector<Candidate> all;
     for (std::size_t i = 0; i < images.size(); ++i) {
       for (const AlikeOutline& alike : found[i]) {
@@ -214,8 +217,9 @@ Sketch sketch_of(const Image& image) {
   return {view_of(means), outline_of(means)};
 }
 
-ViewPairs find_same_views(std::span<const Sketch> sketches) {
-  return ViewSearch(sketches).run();
+ViewPairs find_same_views(std::span<const Sketch> sketches,
+                          const std::function<bool(std::uint32_t)>& is_sought) {
+  return ViewSearch(sketches).run(is_sought);
 }
 
 }  // namespace frag

@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -42,6 +43,8 @@ struct ViewPairs {
 // look the same in most images (a scale bar, dirt on the sensor) do not count, and neither does a
 // likeness that an image has with many others. Errc::interrupted
 // after a stop signal.
-ViewPairs find_same_views(std::span<const Sketch> sketches);
+// With `is_sought`, each pair has such an image.
+ViewPairs find_same_views(std::span<const Sketch> sketches,
+                          const std::function<bool(std::uint32_t)>& is_sought = {});
 
 }  // namespace frag

@@ -46,11 +46,14 @@ class Cut:
     fragments: int
     skipped: dict[str, str]  # images that cannot be used, and why
     notes: list[str]  # possible mistakes
+    specimens: str  # how it is known which images show one specimen
 
 
-def plan(images: Path, *, recipe: Path = "", **keys: Unpack[CutOptions]) -> Plan:
-    """Predicts what cut() will make of a folder of images."""
-    return Plan(**_native.plan(images, recipe, _keys(keys)))
+def plan(
+    images: Path, *, recipe: Path = "", survey: bool = True, **keys: Unpack[CutOptions]
+) -> Plan:
+    """Predicts what cut() will make of a folder of images, without the search for specimens."""
+    return Plan(**_native.plan(images, recipe, _keys(keys), survey))
 
 
 def cut(
@@ -63,9 +66,10 @@ def cut(
     on_bad_image: str = "skip",
     on_existing: str = "add",
     anonymous: bool = False,
+    survey: bool = True,
     **keys: Unpack[CutOptions],
 ) -> Cut:
-    """Makes a dataset of a folder of images, in which each subfolder is a class.
+    """Makes a dataset of a folder of images. Copies and images of one specimen share a split.
 
     recipe: a TOML file. `keys` override its keys (docs/reference/recipes.md), such as tile=256,
         angles="0:345:15", split="80/20".
@@ -74,8 +78,10 @@ def cut(
     on_bad_image: "skip" or "stop".
     on_existing: "add" the images that the dataset lacks, or "replace" it.
     anonymous: names and groups become salted hashes.
+    survey: finds the classes, splits, masks and specimens that you do not state. False takes the
+        recipe literally: each subfolder is a class, and each image a specimen.
     """
-    given = storage, on_bad_image, on_existing, anonymous, groups
+    given = storage, on_bad_image, on_existing, anonymous, groups, survey
     return Cut(**_native.cut(images, dataset, recipe, _keys(keys), *given))
 
 

@@ -48,7 +48,8 @@ py::dict parts_of(const std::vector<PlannedPart>& parts) {
 
 py::dict cut_images(const Path& images, const Path& dataset, const Path& recipe, const Keys& keys,
                     const std::string& storage, const std::string& on_bad_image,
-                    const std::string& on_existing, bool anonymous, const Path& groups) {
+                    const std::string& on_existing, bool anonymous, const Path& groups,
+                    bool survey) {
   const CutRequest request{
       .images = images,
       .dataset = dataset,
@@ -62,16 +63,19 @@ py::dict cut_images(const Path& images, const Path& dataset, const Path& recipe,
           storage,
           {{"copy", Storage::copy}, {"strip", Storage::strip}, {"in_place", Storage::in_place}}),
       .anonymous = anonymous,
-      .groups = groups};
+      .groups = groups,
+      .survey = survey};
   const CutResult result = interruptible([&] { return cut(request); });
   return py::dict("id"_a = result.id, "added"_a = result.added, "sources"_a = result.sources,
                   "fragments"_a = result.fragments, "skipped"_a = pairs_of(result.skipped),
-                  "notes"_a = result.notes);
+                  "notes"_a = result.notes, "specimens"_a = result.specimens);
 }
 
-py::dict plan_images(const Path& images, const Path& recipe, const Keys& keys) {
-  const CutPlan result = interruptible(
-      [&] { return plan({.images = images, .dataset = {}, .recipe = recipe, .keys = keys}); });
+py::dict plan_images(const Path& images, const Path& recipe, const Keys& keys, bool survey) {
+  const CutPlan result = interruptible([&] {
+    return plan(
+        {.images = images, .dataset = {}, .recipe = recipe, .keys = keys, .survey = survey});
+  });
   return py::dict("sources"_a = result.sources, "fragments"_a = result.fragments,
                   "dataset_bytes"_a = result.dataset_bytes,
                   "fragment_bytes"_a = result.fragment_bytes,

@@ -23,7 +23,7 @@ enum class OnBadImage {
 
 // What to do if the dataset exists.
 enum class OnExisting {
-  add,      // add the images that it lacks
+  add,      // add the images that it lacks, and take corrected labels and groups
   replace,  // make it again; the old dataset remains until the new one is complete
 };
 
@@ -48,12 +48,12 @@ struct CutRequest {
   // Replaces names and groups by salted hashes; key_file_of() names the file that maps them back.
   // Cannot be combined with Storage::in_place.
   bool anonymous = false;
-  // A CSV file of images that belong together, as in ResplitOptions (frag/split.h). Images that the
-  // dataset already has keep their groups.
+  // A CSV file of images that belong together, as in ResplitOptions (frag/split.h).
   std::filesystem::path groups{};
   // A survey of the images chooses the keys that are not given: classes and splits, files to leave
-  // out, channels, range and field of view. Otherwise notes say what it found.
-  bool survey = false;
+  // out, channels, range and field of view. Copies and the images of one specimen are found, and
+  // stay in one split. False takes the recipe literally.
+  bool survey = true;
 };
 
 struct SkippedImage {
@@ -80,7 +80,8 @@ struct CutResult {
   std::uint64_t left_out = 0;   // fragments without a class or with too little detail
   bool anonymous = false;
 
-  Notices notices;  // of the notes, and of the reasons in `skipped`
+  Notices notices;        // of the notes, and of the reasons in `skipped`
+  std::string specimens;  // how it is known which images show one specimen, for people
 };
 
 // The report of the last cut: a CSV file next to the dataset, with the columns file, fate, sources,
@@ -98,7 +99,7 @@ std::filesystem::path key_file_of(const std::filesystem::path& dataset);
 //
 // Errc::usage for an unknown key or a value out of range, and if `dataset` exists but is not a
 // dataset or has another recipe; Errc::bad_input if no image can be used or there are fewer
-// groups than splits.
+// groups than splits, and with a question (Notice::answers) if the folder is ambiguous.
 CutResult cut(const CutRequest& request);
 
 }  // namespace frag

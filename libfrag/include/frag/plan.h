@@ -33,7 +33,8 @@ struct CutPlan {
 };
 
 // Reads the headers of all images in `request.images`, and the pixels of a few. Only `images`,
-// `recipe` and `keys` of the request are used. Errors as cut().
+// `recipe`, `keys` and `survey` of the request are used. It searches for no specimens, so the
+// splits of a cut may differ. Errors as cut().
 CutPlan plan(const CutRequest& request);
 
 }  // namespace frag

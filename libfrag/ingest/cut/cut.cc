@@ -33,9 +33,9 @@
 #include "libfrag/ingest/read/channel_files.h"
 #include "libfrag/ingest/read/early_split.h"
 #include "libfrag/ingest/read/label_notes.h"
-#include "libfrag/ingest/read/old_sources.h"
 #include "libfrag/ingest/read/remarks.h"
 #include "libfrag/ingest/read/tile_notes.h"
+#include "libfrag/ingest/split/found_groups.h"
 #include "libfrag/ingest/split/moved_splits.h"
 #include "libfrag/ingest/split/splits.h"
 #include "libfrag/ingest/store/journal.h"
@@ -51,20 +51,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The entries of one image file, which is opened once for all its pages and boxes.
-using FileEntries = std::span<const LabelledFile>;
-
-std::vector<FileEntries> by_file(const std::vector<LabelledFile>& files) {
-  std::vector<FileEntries> jobs;
-  for (std::size_t from = 0; from < files.size();) {
-    std::size_t to = from + 1;
-    while (to < files.size() && files[to].name == files[from].name) ++to;
-    jobs.push_back(FileEntries(files).subspan(from, to - from));
-    from = to;
-  }
-  return jobs;
-}
-
 // The dataset's own recipe if there is one, with what the options say about the dataset.
 Recipe recipe_of(const CutOptions& options, const DatasetFolder* old) {
   if (old == nullptr) return options.recipe;
@@ -75,20 +61,24 @@ Recipe recipe_of(const CutOptions& options, const DatasetFolder* old) {
 
 class Cutter {
  public:
-  // With `update`, the sources of `old` may change too.
-  Cutter(const CutOptions& options, const DatasetFolder* old, const UpdateOptions* update = nullptr)
+  // For a new dataset, or with `old` and `update` for the next version of one.
+  explicit Cutter(const CutOptions& options, const DatasetFolder* old = nullptr,
+                  const UpdateOptions* update = nullptr)
       : options_(options),
         old_(old),
+        update_(update),
         recipe_(recipe_of(options, old)),
         angles_(old != nullptr ? old->catalog().angles() : recipe_.make_angles()),
         scan_(scan_for_split(options.images, recipe_,
-                             update != nullptr && update->as_cut ? nullptr : old)),
+                             old != nullptr && update->as_cut ? nullptr : old, compares())),
         builder_(recipe_, angles_, options, old),
-        withdrawn_(options) {
+        withdrawn_(options),
+        comparison_(
+            options.dataset, old,
+            {{scan_, {recipe_, angles_, Storage::copy, options.whole_bytes, builder_.decoder()}}}) {
     for (const Notice& one : scan_.notes) note(one);
     note(note_on_unlisted(scan_));
     if (old == nullptr && !options.replaces_any) require_replaceable(options.dataset, scan_.files);
-    if (old == nullptr && options.expects_updates) checked_.emplace(options.dataset);
     for (const PassedOver& passed : scan_.passed) report_.add_left_out(passed.name, passed.text);
     for (const LeftOut& left : scan_.left_out) {
       report_.add_left_out(left.name, left.why.text());
@@ -96,80 +86,82 @@ class Cutter {
       if (is_fault(left.reason) && options.on_bad_image == OnBadImage::stop)
         throw Error(Errc::bad_input, left.why.after(left.name + ": "));
     }
-    if (update != nullptr) {
+    if (old == nullptr) {
+      checked_.emplace(options.dataset);
+    } else {
       withdrawn_.admit(update->admit, scan_);
       revision_.emplace(*old, *update, scan_);
     }
-    KnownFiles* known = builder_.known();
-    const std::set<std::string> companions =
-        known == nullptr || (update != nullptr && (update->as_cut || update->takes_companions))
-            ? std::set<std::string>()
-            : new_companions(old->catalog(), *known, options.images, scan_, result_.notes);
-    for (const FileEntries& entries : by_file(scan_.files)) {
-      if (companions.contains(entries.front().name)) {
-        report_.add_left_out(entries.front().name, "it only accompanies an image");
-        continue;
-      }
-      if (revision_ ? !revision_->keeps(entries)
-                    : known == nullptr || !known->has(entries.front().name)) {
-        for (const LabelledFile& entry : entries) builder_.require_group(entry);
-        if (checked_) checked_->look_at(entries, recipe_.labels);
-        jobs_.push_back(entries);
-        continue;
-      }
-      ++result_.known;
-      if (!revision_) known->compare(entries);
-      report_.add_known(entries.front().name);
-    }
-    if (known != nullptr) {
-      for (std::string& note : known->notes(options.images))
-        result_.notes.push_back(std::move(note));
-    } else {
-      explain_groups(scan_, [this] { require_possible_split(scan_.files, recipe_); });
-      note(note_on_shares(recipe_.split));
-    }
+    choose_jobs();
+    if (old != nullptr) return;
+    explain_groups(scan_, [this] { require_possible_split(scan_.files, recipe_); });
+    note(note_on_shares(recipe_.split));
   }
 
-  CutResult run(const DatasetFolder* old) {
-    const auto target = old != nullptr                 ? Staging::Target::grown
-                        : fs::exists(options_.dataset) ? Staging::Target::replaced
-                                                       : Staging::Target::fresh;
-    if (old != nullptr && jobs_.empty()) return without_images(*old);
+  CutResult make_dataset() {
     record_place(PlaceKind::dataset, options_.dataset);
-    Staging staging(options_.dataset, target);
+    Staging staging(options_.dataset, fs::exists(options_.dataset) ? Staging::Target::replaced
+                                                                   : Staging::Target::fresh);
     resumable(staging, [&] {
       read_all(staging);
-      note(note_on_small_images(unused_));
-      if (old != nullptr && result_.added == 0) {
-        result_ = without_images(*old);
-      } else {
-        finish(staging, old);
-      }
+      finish(staging);
     });
     return std::move(result_);
   }
 
-  UpdateResult run(const DatasetFolder& old, const UpdateOptions& update) {
+  UpdateResult make_version() {
     SourceChanges changes;
-    if (update.dry_run) {
+    if (update_->dry_run) {
       read_from(0, [this](Examination& examined) {
         revision_->finds_stored(examined);
         for (ExaminedSource& source : examined.sources) std::string().swap(source.mask_file);
       });
-      const Catalog planned(old.catalog().id(), revise(update, changes));
+      const Catalog planned(old_->catalog().id(), revise(changes));
       changes.any() ? conclude(planned) : describe(planned);
-      result_.parent = old.catalog().parent();
+      result_.parent = old_->catalog().parent();
     } else {
+      record_place(PlaceKind::dataset, options_.dataset);
       Staging staging(options_.dataset, Staging::Target::grown);
       resumable(staging, [&] {
         read_all(staging);
-        finish_update(staging, old, update, changes);
+        finish_update(staging, changes);
       });
     }
-    return {old.catalog().id(), std::move(result_), std::move(changes)};
+    if (update_->only_adds) result_.added = changes.added.size();
+    return {old_->catalog().id(), std::move(result_), std::move(changes)};
   }
 
  private:
+  // The images of a new version are always compared with the stored ones.
+  bool compares() const { return options_.search || (old_ != nullptr && !update_->as_cut); }
+
+  void choose_jobs() {
+    std::set<std::string> companions;
+    if (revision_ && !update_->as_cut && !update_->takes_companions)
+      companions =
+          new_companions(old_->catalog(), *revision_, options_.images, scan_, result_.notes);
+    for (const FileEntries entries : entries_by_file(scan_.files)) {
+      const std::string& name = entries.front().name;
+      if (companions.contains(name)) {
+        report_.add_left_out(name, "it only accompanies an image");
+        continue;
+      }
+      const bool is_kept = revision_ && revision_->keeps(entries);
+      if (is_kept || is_known_to_cut(name)) {
+        ++result_.known;
+        report_.add_known(name);
+      }
+      if (is_kept) continue;
+      for (const LabelledFile& entry : entries) builder_.require_group(entry);
+      if (checked_) checked_->look_at(entries, recipe_.labels);
+      jobs_.push_back(entries);
+    }
+  }
+
+  bool is_known_to_cut(const std::string& file) const {
+    return revision_ && update_->only_adds && revision_->has(file);
+  }
+
   static void resumable(Staging& staging, const std::function<void()>& work) {
     try {
       work();
@@ -188,21 +180,6 @@ class Cutter {
   void skip(const std::string& name, const Notice& reason) {
     unused_.push_back({name, reason});
     result_.skipped.push_back({name, result_.notices.add(reason)});
-  }
-
-  // No image was added, but the recipe may say something new about the dataset.
-  CutResult without_images(const DatasetFolder& old) {
-    if (recipe_.about == old.catalog().recipe().about) {
-      describe(old.catalog());
-    } else {
-      Tables tables = old.read_tables();
-      tables.parent = old.catalog().id();
-      tables.recipe.about = recipe_.about;
-      const std::string id = publish_version(old, tables, kUsualKeepDays);
-      describe(Catalog(id, std::move(tables)));
-    }
-    report_.save(report_file_of(options_.dataset));
-    return std::move(result_);
   }
 
   // Identifies the cut: an interrupted cut can be resumed only if all of this is equal.
@@ -251,12 +228,21 @@ class Cutter {
     namespace tbb = oneapi::tbb;
     Progress progress("cut", jobs_.size(), "images");
     progress.add(next);
-    const ExamineSettings settings{.recipe = recipe_,
-                                   .angles = angles_,
-                                   .storage = options_.storage,
-                                   .whole_bytes = options_.whole_bytes,
-                                   .decoder = builder_.decoder(),
-                                   .keeps_masks = true};
+    ExamineSettings settings{.recipe = recipe_,
+                             .angles = angles_,
+                             .storage = options_.storage,
+                             .whole_bytes = options_.whole_bytes,
+                             .decoder = builder_.decoder(),
+                             .keeps_masks = true};
+    // The images of a set are small, and may turn out to be too many to compare.
+    if (compares() && recipe_.labels.from != LabelsFrom::set) {
+      const bool has_groups =
+          !recipe_.group.empty() || (!options_.groups.empty() && options_.search) ||
+          std::ranges::all_of(scan_.files, [](const auto& file) { return file.group.has_value(); });
+      settings.show = [this, has_groups](const Source& row, const Image& picture) {
+        comparison_.look_at(row, picture, has_groups ? Sought::copies : Sought::overlaps);
+      };
+    }
     struct Slot {
       FileEntries entries;
       Examination examined;
@@ -353,66 +339,113 @@ class Cutter {
     for (const Notice& problem : examined.problems) skip(examined.name, problem);
     remarks_.add(examined);
     label_notes_.add(examined);
-    report_.add(examined);
+    if (!is_known_to_cut(examined.name)) report_.add(examined);
     result_.added += examined.sources.size();
     for (const ExaminedSource& source : examined.sources)
       ++sizes_[{source.row.width, source.row.height}];
     if (revision_) return revision_->add(std::move(examined));
-    if (checked_ && is_unremarkable(examined)) {
+    if (is_unremarkable(examined)) {
       CheckedFiles::Sources sources;
       for (const ExaminedSource& source : examined.sources) sources.push_back(&source);
       checked_->confirm(examined.name, sources);
     }
-    for (ExaminedSource& source : examined.sources) {
-      source.group = builder_.group_of(source);
-      if (old_ != nullptr) arrivals_.push_back(NextSource::of(source, std::nullopt));
-      builder_.add(std::move(source));
-    }
+    for (ExaminedSource& source : examined.sources) builder_.add(std::move(source));
   }
 
-  void place(const std::vector<NextSource>& next) {
-    Arrivals placed = place_arrivals(*old_, next, options_, scan_, revision_.has_value());
-    for (const std::string& text : placed.notes) note(text);
-    builder_.unite(std::move(placed.ties));
+  bool states_splits() const {
+    return std::ranges::any_of(scan_.files,
+                               [](const auto& file) { return file.split.has_value(); });
   }
 
-  void place_added() {
-    std::vector<NextSource> next;
-    for (const ExaminedSource& source : sources_of_version(*old_))
-      next.push_back(NextSource::of(source, static_cast<std::uint32_t>(next.size())));
-    next.insert(next.end(), arrivals_.begin(), arrivals_.end());
-    place(next);
-  }
-
-  // The tables of the next version, with the store as it was read.
-  Tables revise(const UpdateOptions& update, SourceChanges& changes) {
-    std::vector<ExaminedSource> next = revision_->settle();
-    if (!update.as_cut) place(revision_->as_next(next));  // `auto` surveys all of them again
-    builder_.replace_old(std::move(next));
-    if (update.as_cut) builder_.renumber_classes();
+  // Groups the sources, and only then splits them.
+  Tables build() {
+    std::optional<SourceGroups> groups;
+    const auto regroup = [&](const Tables& tables, StatedSplits& stated) {
+      const SpecimenSearch& search = *options_.search;
+      groups = find_groups(tables, builder_.originals(),
+                           {.has_table = !options_.groups.empty(),
+                            .scan = &scan_,
+                            .has_history = search.has_history,
+                            .independent = search.independent,
+                            .earlier = EarlierGroups(options_.dataset)},
+                           comparison_);
+      if (!search.unites) return partition_of(groups->given);
+      // Splits that an earlier cut has drawn give way to the groups.
+      if (revision_ && !states_splits() && recipe_.labels.from != LabelsFrom::set)
+        return partition_of(groups->united);
+      return reconcile_splits(recipe_, search.asks, stated, *groups);
+    };
+    const auto draws_by_guess = [&] {
+      return groups && groups->are_guessed() && options_.search->unites && !revision_ &&
+             !states_splits();
+    };
     Tables tables;
-    explain_groups(scan_, [&] { tables = builder_.finish(); });
-    changes = revision_->changes(tables, builder_.originals());
-    for (const std::string& text : revision_->notes()) note(text);
-    if (update.show) update.show(changes);
+    try {
+      explain_groups(scan_, [&] {
+        tables = builder_.finish(options_.search ? regroup : TableBuilder::Regroup());
+      });
+    } catch (const Error& error) {
+      if (error.code() != Errc::bad_input || !error.notice().kind.empty()) throw;
+      if (draws_by_guess())
+        ask_about_groups("all images seem to show too few specimens for the splits", *groups);
+      throw Error(error.code(), error.what() + why_groups_are_few(groups));
+    }
+    if (draws_by_guess())
+      require_classes_in_splits(tables, *groups, groups_file_of(options_.dataset));
+    if (groups && options_.search->show) options_.search->show(*groups);
     return tables;
   }
 
-  void finish_update(Staging& staging, const DatasetFolder& old, const UpdateOptions& update,
-                     SourceChanges& changes) {
+  // For the end of an error; may be empty.
+  std::string why_groups_are_few(const std::optional<SourceGroups>& groups) const {
+    if (revision_) return {};
+    std::string text;
+    if (groups && groups->with_copies != groups->given) {
+      const auto [one, other] = groups->copies.front();
+      text +=
+          "; copies are one group, such as " + groups->names[one] + " and " + groups->names[other];
+    }
+    if (result_.skipped.empty()) return text;
+    const SkippedImage& first = result_.skipped.front();
+    return text + "; " + count_of(result_.skipped.size(), "image") +
+           " left out before, for example " + first.name + ": " + first.reason;
+  }
+
+  // The tables of the next version, with the store as it was read.
+  Tables revise(SourceChanges& changes) {
+    std::vector<ExaminedSource> next = revision_->settle();
+    if (!update_->as_cut) {
+      Arrivals placed = place_arrivals(
+          *old_, revision_->as_next(next),
+          {options_.images, scan_, !options_.groups.empty(), !update_->only_adds}, comparison_);
+      for (const std::string& text : placed.notes) note(text);
+      builder_.unite(std::move(placed.ties));
+    }
+    builder_.replace_old(std::move(next));
+    if (update_->as_cut) builder_.renumber_classes();
+    Tables tables = build();
+    changes = revision_->changes(tables, builder_.originals());
+    for (const std::string& text : revision_->notes()) note(text);
+    if (update_->show) update_->show(changes);
+    return tables;
+  }
+
+  void finish_update(Staging& staging, SourceChanges& changes) {
+    const DatasetFolder& old = *old_;
     note(note_on_small_images(unused_));
-    Tables tables = revise(update, changes);
+    Tables tables = revise(changes);
     record_admission(options_.dataset, withdrawn_.lifted());
-    if (!update.admit.empty()) heed_recorded_withdrawals(old.catalog(), options_.dataset);
-    if (update.as_cut) note(note_on_moved_splits(options_.dataset, tables));
-    if (update.as_cut && !changes.any_but_groups()) {
+    if (!update_->admit.empty()) heed_recorded_withdrawals(old.catalog(), options_.dataset);
+    if (update_->as_cut) note(note_on_moved_splits(options_.dataset, tables));
+    comparison_.keep(tables.sources);
+    if (update_->as_cut && !changes.any_but_groups()) {
       staging.tidy(old);
       const std::string id = amend_version(old, tables);
       conclude_stored(Catalog(id, std::move(tables)));
-    } else if (changes.any()) {
+    } else if (changes.any() || recipe_.about != old.catalog().recipe().about) {
       repack_store(old, staging.folder(), tables);
       builder_.save_key();
-      const std::string id = staging.publish_next(old, tables, update.keep_days);
+      const std::string id = staging.publish_next(old, tables, update_->keep_days);
       conclude_stored(Catalog(id, std::move(tables)));
     } else {
       staging.tidy(old);
@@ -424,7 +457,8 @@ class Cutter {
     record_origin(options_.dataset, options_.images);
   }
 
-  void finish(Staging& staging, const DatasetFolder* old) {
+  void finish(Staging& staging) {
+    note(note_on_small_images(unused_));
     if (result_.added == 0) {
       report_.save(report_file_of(options_.dataset));
       if (result_.skipped.empty())
@@ -443,14 +477,12 @@ class Cutter {
           why.after(options_.images.string() + ": none of its " + std::to_string(jobs_.size()) +
                     " images can be used; the first is " + first.name + ": "));
     }
-    if (old != nullptr) place_added();
-    Tables tables;
-    explain_groups(scan_, [&] { tables = build(); });
+    Tables tables = build();
     builder_.save_key();
-    if (old == nullptr) note(note_on_moved_splits(options_.dataset, tables));
-    const std::string id = old != nullptr ? staging.publish_next(*old, tables, kUsualKeepDays)
-                                          : staging.publish(tables, withdrawn_.marks());
-    if (checked_) checked_->save();
+    note(note_on_moved_splits(options_.dataset, tables));
+    const std::string id = staging.publish(tables, withdrawn_.marks());
+    checked_->save();
+    comparison_.keep(tables.sources);
     record_origin(options_.dataset, options_.images);
     report_.save(report_file_of(options_.dataset));
     conclude_stored(Catalog(id, std::move(tables)));
@@ -464,27 +496,12 @@ class Cutter {
 
   void conclude(const Catalog& catalog) {
     describe(catalog);
-    const bool stated = std::any_of(scan_.files.begin(), scan_.files.end(),
-                                    [](const LabelledFile& file) { return !!file.split; });
-    if (!stated) note(note_on_splits(catalog));
+    if (!states_splits()) note(note_on_splits(catalog));
     for (const std::string& text : notes_on_groups(catalog)) note(text);
     note(note_on_scales(catalog));
     note(note_on_empty_angles(sizes_, angles_, recipe_.tiling()));
     for (const Notice& remark : remarks_.notes()) note(remark);
     for (const std::string& text : label_notes_.notes()) note(text);
-  }
-
-  // Groups may be missing because images were left out; the error then names the first of them.
-  Tables build() {
-    try {
-      return builder_.finish();
-    } catch (const Error& error) {
-      if (error.code() != Errc::bad_input || result_.skipped.empty()) throw;
-      const SkippedImage& first = result_.skipped.front();
-      throw Error(error.code(), error.what() + ("; " + count_of(result_.skipped.size(), "image")) +
-                                    " left out before, for example " + first.name + ": " +
-                                    first.reason);
-    }
   }
 
   void describe(const Catalog& catalog) {
@@ -498,15 +515,16 @@ class Cutter {
 
   const CutOptions& options_;
   const DatasetFolder* const old_;
+  const UpdateOptions* const update_;  // null if `old_` is
   const Recipe recipe_;
   const std::vector<Angle> angles_;
   const SourceScan scan_;
   std::vector<FileEntries> jobs_;
   TableBuilder builder_;
   WithdrawnFilter withdrawn_;
-  std::optional<Revision> revision_;     // only in an update
-  std::optional<CheckedFiles> checked_;  // only if a new dataset expects updates
-  std::vector<NextSource> arrivals_;     // only if a cut adds to a dataset
+  Comparison comparison_;
+  std::optional<Revision> revision_;     // for a new version
+  std::optional<CheckedFiles> checked_;  // for a new dataset
   CutReport report_;
   Remarks remarks_;
   LabelNotes label_notes_;
@@ -519,6 +537,10 @@ class Cutter {
 
 fs::path report_file_of(const fs::path& dataset) {
   return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ".report.csv";
+}
+
+fs::path groups_file_of(const fs::path& dataset) {
+  return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ".groups.csv";
 }
 
 fs::path key_file_of(const fs::path& dataset) {
@@ -535,9 +557,12 @@ CutResult cut(const CutOptions& options) {
   }
   Staging::recover(options.dataset);
   const auto old = open_existing(options);
-  if (old == nullptr) return Cutter(options, nullptr).run(nullptr);
-  const CutOptions adopted = adopt(options, *old);
-  return Cutter(adopted, old.get()).run(old.get());
+  if (old == nullptr) return Cutter(options).make_dataset();
+  CutOptions adopted = adopt(options, *old);
+  adopted.search.reset();  // the new images follow the groups of the dataset
+  const UpdateOptions adding{
+      .images = options.images, .dataset = options.dataset, .only_adds = true};
+  return Cutter(adopted, old.get(), &adding).make_version().cut;
 }
 
 UpdateResult update(const UpdateOptions& options) {
@@ -549,7 +574,8 @@ UpdateResult update(const UpdateOptions& options) {
                                     .recipe = old.catalog().recipe(),
                                     .asked_keys = std::nullopt,
                                     .on_bad_image = options.on_bad_image,
-                                    .groups = options.groups},
+                                    .groups = options.groups,
+                                    .search = options.search},
                                    old);
   const std::string& place = old.catalog().in_place();
   std::error_code absent;
@@ -557,7 +583,7 @@ UpdateResult update(const UpdateOptions& options) {
     throw Error(Errc::usage, options.dataset.string() + ": its sources are used in place in " +
                                  place + "; name that folder");
   }
-  return Cutter(adopted, &old, &options).run(old, options);
+  return Cutter(adopted, &old, &options).make_version();
 }
 
 }  // namespace frag

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Cuts images by a recipe into a dataset: examines in parallel, writes in order, publishes in one
-// step.
+// Cuts images by a recipe into a dataset: stores them, groups them, splits them, and only then
+// publishes the dataset, in one step.
 #pragma once
 
 #include "libfrag/ingest/cut/cut_options.h"
@@ -17,5 +17,8 @@ namespace frag {
 // Errc::bad_input if no image can be used or a class cannot be split. Shows a progress bar on a
 // terminal.
 CutResult cut(const CutOptions& options);
+
+// Where a cut writes the groups that it has guessed, if it asks about them.
+std::filesystem::path groups_file_of(const std::filesystem::path& dataset);
 
 }  // namespace frag

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -14,6 +15,18 @@
 #include "libfrag/dataset/source_pixels.h"
 
 namespace frag {
+
+struct SourceGroups;
+
+// The search for copies and specimens among all images of a new dataset, before it is split.
+struct SpecimenSearch {
+  bool independent = false;  // as in GroupRequest
+  bool has_history = false;  // the same
+  bool asks = false;         // as for reconcile_splits()
+  bool unites = true;        // else the dataset keeps the stated groups
+  // Gets what was found, and has to tell its notes and warnings.
+  std::function<void(const SourceGroups&)> show{};
+};
 
 struct CutOptions {
   std::filesystem::path images;
@@ -32,11 +45,10 @@ struct CutOptions {
   std::filesystem::path groups{};  // a table of images that belong together; see group_table.h
   // Sources with more bytes of pixels are read by region; the result is the same for any value.
   std::int64_t whole_bytes = SourcePixels::kWholeBytes;
-  // A new dataset gets its checked_files.h, so that already its first update reads only new files.
-  bool expects_updates = false;
   // With OnExisting::replace, also a dataset that has none of the images' names.
   bool replaces_any = false;
-  Decoder decoder = kNewestDecoder;  // of a new dataset; at least v3
+  std::optional<SpecimenSearch> search{};  // absent: only the stated groups count
+  Decoder decoder = kNewestDecoder;        // of a new dataset; at least v3
 };
 
 }  // namespace frag

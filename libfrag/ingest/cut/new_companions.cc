@@ -11,7 +11,7 @@
 
 namespace frag {
 
-std::set<std::string> new_companions(const Catalog& dataset, const KnownFiles& known,
+std::set<std::string> new_companions(const Catalog& dataset, const Revision& known,
                                      const std::filesystem::path& images, const SourceScan& scan,
 
                                      std::vector<std::string>& notes) {

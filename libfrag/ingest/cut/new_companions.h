@@ -7,13 +7,12 @@
 #include <set>
 #include <string>
 #include <vector>
-
-#include "libfrag/ingest/cut/known_files.h"
+#include "libfrag/ingest/cut/revision.h"
 
 namespace frag {
 
 // The names of such files in `scan`. Adds a note for each kind.
-std::set<std::string> new_companions(const Catalog& dataset, const KnownFiles& known,
+std::set<std::string> new_companions(const Catalog& dataset, const Revision& known,
                                      const std::filesystem::path& images, const SourceScan& scan,
 
                                      std::vector<std::string>& notes);

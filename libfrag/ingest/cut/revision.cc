@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <numeric>
+#include <ranges>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
@@ -16,7 +17,7 @@ namespace frag {
 namespace {
 
 // "3 sources, for example a/1.png"
-std::string some_of(const std::vector<std::string>& names, const char* thing) {
+std::string count_with_example(const std::vector<std::string>& names, const char* thing) {
   return count_of(names.size(), thing) + (names.size() == 1 ? ", " : ", for example ") +
          names.front();
 }
@@ -82,7 +83,7 @@ Revision::Revision(const DatasetFolder& old, const UpdateOptions& options, const
 
 bool Revision::keeps(std::span<const LabelledFile> entries) {
   const LabelledFile& first = entries.front();
-  const std::vector<std::size_t>& numbers = old_of_file_[first.name];
+  const auto numbers = has(first.name) ? old_of_file_.at(first.name) : std::vector<std::size_t>();
   CheckedFiles::Sources sources;
   for (const std::size_t i : numbers) sources.push_back(&old_[i].source);
   const bool is_uniform = std::ranges::all_of(entries, [&first](const LabelledFile& entry) {
@@ -171,6 +172,7 @@ void Revision::pair_by(const Key& key) {
 // Pixels count before names: if files are numbered again, the splits must follow the images.
 void Revision::pair_all() {
   is_paired_.assign(found_.size(), false);
+  if (options_.only_adds) return pair_by([](const Source& row) { return row.name; });
   pair_by([](const Source& row) { return row.pixels + row.name; });
   pair_by([](const Source& row) { return row.pixels + row.name.substr(row.name.rfind('/') + 1); });
   pair_by([](const Source& row) { return row.pixels; });
@@ -219,7 +221,7 @@ void Revision::decide_the_rest() {
   }
   if (held.empty()) return;
   notes_.push_back("their files cannot be used now, so the dataset keeps what it had: " +
-                   some_of(held, "source") +
+                   count_with_example(held, "source") +
                    "; repair the files, or take them out of the folder and give --remove");
 }
 
@@ -289,7 +291,7 @@ void Revision::keep_splits(std::vector<ExaminedSource>& next) {
     next[i].split = split;
   }
   if (overruled.empty()) return;
-  notes_.push_back("the labels state another split for " + some_of(overruled, "source") +
+  notes_.push_back("the labels state another split for " + count_with_example(overruled, "source") +
                    "; sources keep their splits, because models may have seen them; to follow the "
                    "labels, cut again with the recipe and --force");
 }
@@ -315,9 +317,10 @@ void Revision::set_groups(std::vector<ExaminedSource>& next) {
   RevisedGroups revised = revise_groups(facts, rule.is_given(), options_.divide_groups);
   for (std::size_t i = 0; i < next.size(); ++i) next[i].group = std::move(revised.groups[i]);
   if (revised.undivided.empty()) return;
-  notes_.push_back("the table divides " + some_of(revised.undivided, "group") +
-                   "; such groups stay whole, because --groups or --survey may have joined them; "
-                   "to follow the table, add --divide-groups");
+  notes_.push_back(
+      "the table divides " + count_with_example(revised.undivided, "group") +
+      "; such groups stay whole, because --groups or a search for specimens may have joined them; "
+      "to follow the table, run frag update with --divide-groups");
 }
 
 void Revision::confirm_files(const std::vector<ExaminedSource>& next) {
@@ -327,6 +330,32 @@ void Revision::confirm_files(const std::vector<ExaminedSource>& next) {
   for (const auto& [file, sources] : files) {
     if (!unsettled_.contains(file)) checked_.confirm(file, sources);
   }
+}
+
+// Unlike an update, a cut lists no changes.
+void Revision::explain_to_cut(const SourceChanges& changes) {
+  const auto some_in = [](const std::vector<SourceChange>& list) {
+    return count_with_example(
+        list | std::views::transform(&SourceChange::name) | std::ranges::to<std::vector>(),
+        "image");
+  };
+  if (!changes.replaced.empty()) {
+    throw Error(Errc::usage, "changed since the dataset was cut: " + some_in(changes.replaced) +
+                                 "; nothing was added. To use the new version, run frag update; "
+                                 "if it is another image, give its file another name");
+  }
+  if (!changes.labelled.empty())
+    notes_.push_back("the dataset takes the corrected labels of " + some_in(changes.labelled));
+  if (!changes.regrouped.empty())
+    notes_.push_back("the dataset takes the corrected groups of " + some_in(changes.regrouped));
+  std::vector<SourceChange> gone = changes.gone;
+  std::erase_if(gone, [this](const SourceChange& one) {
+    return std::filesystem::exists(options_.images / file_of_source(one.name));
+  });
+  if (gone.empty() || changes.gone.size() == old_.size()) return;  // it is another folder
+  notes_.push_back("in the dataset but no longer in " + options_.images.string() + ": " +
+                   some_in(gone) +
+                   "; the dataset keeps them; to remove them, run frag update --remove");
 }
 
 SourceChanges Revision::changes(const Tables& tables,
@@ -357,6 +386,7 @@ SourceChanges Revision::changes(const Tables& tables,
     if (old.fate == Fate::removed)
       changes.removed.push_back({old.source.row.name, old.source.row.split});
   }
+  if (options_.only_adds) explain_to_cut(changes);
   const std::vector<std::string>& classes = tables.classes;
   for (const std::string& name : dataset_.catalog().classes()) {
     if (std::ranges::contains(classes, name)) continue;

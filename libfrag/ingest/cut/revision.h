@@ -26,6 +26,8 @@ class Revision {
   // The first two must outlive this object. Errors as sources_of_version().
   Revision(const DatasetFolder& old, const UpdateOptions& options, const SourceScan& scan);
 
+  // Whether the dataset has sources of this image file.
+  bool has(const std::string& file) const { return old_of_file_.contains(file); }
   // True if the image file of `entries` need not be read, because it is as at the last update.
   bool keeps(std::span<const LabelledFile> entries);
   // True if the dataset already stores the file; its sources then refer to that copy.
@@ -69,6 +71,7 @@ class Revision {
   void order_as_scanned(std::vector<ExaminedSource>& next);
   void keep_splits(std::vector<ExaminedSource>& next);
   void set_groups(std::vector<ExaminedSource>& next);
+  void explain_to_cut(const SourceChanges& changes);
   void confirm_files(const std::vector<ExaminedSource>& next);
 
   const DatasetFolder& dataset_;

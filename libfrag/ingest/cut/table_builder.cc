@@ -43,7 +43,6 @@ void TableBuilder::take_old(const DatasetFolder& old) {
   tables_ = old.read_tables();
   tables_.recipe.about = std::move(about);
   tables_.parent = old.catalog().id();
-  known_.emplace(old, anonymiser_ ? &*anonymiser_ : nullptr);
   if (anonymiser_) {
     for (const auto& [hidden, text] : anonymiser_->hidden()) keep_spelling(text);
   } else {
@@ -80,14 +79,10 @@ void TableBuilder::require_group(const LabelledFile& file) const {
   if (!file.group && groups_.is_given()) groups_.group_of(file.name);
 }
 
-std::optional<std::string> TableBuilder::group_of(const ExaminedSource& source) const {
-  return source.group || !groups_.is_given() ? source.group : groups_.group_of(source.row.name);
-}
-
 void TableBuilder::add(ExaminedSource source) {
   Source& row = source.row;
-  if (const std::optional<std::string> group = group_of(source)) {
-    row.group = *group;
+  if (source.group || groups_.is_given()) {
+    row.group = source.group ? *source.group : groups_.group_of(row.name);
     const auto old = spellings_.find(row.group);
     if (old != spellings_.end()) row.group = old->second;
   }
@@ -100,9 +95,7 @@ void TableBuilder::add(ExaminedSource source) {
 }
 
 void TableBuilder::replace_old(std::vector<ExaminedSource> sources) {
-  replaces_old_ = true;
   tables_.sources = SourceTable();
-  tables_.labels = std::make_shared<LabelBits>();
   std::set<std::string> used;
   for (ExaminedSource& source : sources) {
     used.insert(source.class_name);
@@ -119,8 +112,7 @@ void TableBuilder::renumber_classes() {
   tables_.mask_classes.clear();
 }
 
-void TableBuilder::require_one_split_per_group(
-    const std::vector<std::optional<std::string>>& stated) const {
+void TableBuilder::require_one_split_per_group(const StatedSplits& stated) const {
   const SourceTable& sources = tables_.sources;
   const auto shown = [this](std::string_view text) {
     return anonymiser_ ? originals().at(std::string(text)) : std::string(text);
@@ -198,24 +190,10 @@ std::uint32_t TableBuilder::class_number(const std::string& name) const {
   return numbers_.at(name);
 }
 
-void TableBuilder::unite_tied() {
-  if (ties_.empty()) return;
-  std::vector<std::string> groups;
-  for (std::size_t i = 0; i < tables_.sources.size(); ++i)
-    groups.emplace_back(tables_.sources.group(i));
-  const std::vector<std::string> united = unite_groups(groups, ties_);
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (united[i] != groups[i]) tables_.sources.set_group(i, united[i]);
-  }
-}
-
-Tables TableBuilder::finish() {
+Tables TableBuilder::finish(const Regroup& regroup) {
   number_classes();
-  std::vector<std::optional<std::string>> stated;
-  for (std::size_t i = 0; i < tables_.sources.size(); ++i)
-    stated.emplace_back(tables_.sources.split(i));
-  const std::size_t settled = tables_.sources.size();
-  auto labels = std::make_shared<LabelBits>(*tables_.labels);
+  StatedSplits stated;
+  auto labels = std::make_shared<LabelBits>();
   for (ExaminedSource& source : added_) {
     Source& row = source.row;
     row.class_number = source.class_name.empty() ? kNoClass : class_number(source.class_name);
@@ -238,13 +216,14 @@ Tables TableBuilder::finish() {
   number_mask_classes();
   labels->seal();
   tables_.labels = labels;
-  unite_tied();
-  if (group_table_) group_table_->apply(tables_, settled, originals());
-  if (replaces_old_) require_one_split_per_group(stated);
-  if (!grows() && std::count(stated.begin(), stated.end(), std::nullopt) > 0)
+  unite_groups(tables_.sources, ties_);
+  if (group_table_) group_table_->apply(tables_, originals());
+  if (regroup) unite_groups(tables_.sources, pairs_of(regroup(tables_, stated)));
+  if (!tables_.parent.empty()) {
+    require_one_split_per_group(stated);
+  } else if (std::ranges::contains(stated, std::optional<std::string>())) {
     tables_.splitter = splitter_for(tables_);
-  // A group of the old dataset keeps its split, whatever a label table says about its new members:
-  // a group in two splits would be an error.
+  }
   assign_splits(tables_, parse_split(tables_.recipe.split), tables_.recipe.seed, stated);
   return std::move(tables_);
 }

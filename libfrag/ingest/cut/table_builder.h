@@ -6,6 +6,7 @@
 // Belongs to one thread.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -16,11 +17,11 @@
 #include "libfrag/dataset/split/united_groups.h"
 #include "libfrag/dataset/tables.h"
 #include "libfrag/ingest/cut/cut_options.h"
-#include "libfrag/ingest/cut/known_files.h"
 #include "libfrag/ingest/groups/group_table.h"
 #include "libfrag/ingest/read/anonymiser.h"
 #include "libfrag/ingest/read/examine.h"
 #include "libfrag/ingest/read/group_rule.h"
+#include "libfrag/ingest/split/found_groups.h"
 #include "libfrag/ingest/store/store_writer.h"
 #include "libfrag/labels/labels.h"
 
@@ -28,15 +29,12 @@ namespace frag {
 
 class TableBuilder {
  public:
-  // Starts empty, or with the content of `old`, whose ids, class numbers and splits are kept;
+  // For a new dataset, or for the next version of `old`, whose store and class numbers are kept;
   // `options` are then those from adopt(). Errc::not_found if the key of an anonymous dataset is
   // missing.
   TableBuilder(const Recipe& recipe, const std::vector<Angle>& angles, const CutOptions& options,
                const DatasetFolder* old);
 
-  // The image files of the old dataset; null if there is none.
-  KnownFiles* known() { return known_ ? &*known_ : nullptr; }
-  bool grows() const { return !tables_.parent.empty(); }
   // The old dataset's id; empty if there is none.
   const std::string& parent() const { return tables_.parent; }
   // How the sources of the old dataset and the added ones are decoded.
@@ -47,12 +45,10 @@ class TableBuilder {
   // Errc::bad_input if the recipe's group expression does not match the file's name; checked early,
   // before hours of decoding.
   void require_group(const LabelledFile& file) const;
-  // As the labels or that expression state it.
-  std::optional<std::string> group_of(const ExaminedSource& source) const;
   void add(ExaminedSource source);
   void add(const Shard& shard) { tables_.shards.push_back(shard); }
-  // Instead of add(): takes `sources` in place of those of the old dataset. Its classes keep their
-  // order, but only those that still have a source remain.
+  // With an old dataset, instead of add(): takes all sources of its next version. Its classes keep
+  // their order, but only those that still have a source remain.
   void replace_old(std::vector<ExaminedSource> sources);
   // Call after that, if the classes need not keep their numbers.
   void renumber_classes();
@@ -60,9 +56,11 @@ class TableBuilder {
   // The groups of these sources will be one.
   void unite(std::vector<SourcePair> ties) { ties_ = std::move(ties); }
 
+  // Gets the tables before their split, and returns the sources that belong together.
+  using Regroup = std::function<Partition(const Tables&, StatedSplits&)>;
   // Numbers the classes and assigns a split to every source. Errc::bad_input if there are too few
   // groups, or if one would lie in two splits. Afterwards, use only the next two functions.
-  Tables finish();
+  Tables finish(const Regroup& regroup = {});
   // The original names and groups of an anonymous dataset, by their hashes; otherwise empty.
   const std::map<std::string, std::string>& originals() const;
   // Writes the key file of an anonymous dataset.
@@ -73,16 +71,13 @@ class TableBuilder {
   void keep_spelling(const std::string& group);
   void number_classes();
   void number_mask_classes();
-  void unite_tied();
-  void require_one_split_per_group(const std::vector<std::optional<std::string>>& stated) const;
+  void require_one_split_per_group(const StatedSplits& stated) const;
   std::uint32_t class_number(const std::string& name) const;
 
   Tables tables_;
-  bool replaces_old_ = false;
   const GroupRule groups_;
   std::optional<GroupTable> group_table_;
   std::optional<Anonymiser> anonymiser_;
-  std::optional<KnownFiles> known_;
   std::vector<ExaminedSource> added_;
   std::vector<SourcePair> ties_;
   std::map<std::string, std::uint32_t> numbers_;  // of classes, by name

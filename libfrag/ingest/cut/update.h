@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "frag/cut.h"
 #include "libfrag/dataset/versions.h"
+#include "libfrag/ingest/cut/cut_options.h"
 
 namespace frag {
 
@@ -47,6 +47,10 @@ struct UpdateOptions {
   // The dataset becomes what a cut would make, in order, classes, groups and stated splits; only
   // splits that nothing states stay. Implies `remove`, also for files that cannot be read.
   bool as_cut = false;
+  std::optional<SpecimenSearch> search{};  // only then
+  // For a cut into an existing dataset, whose folder of images may be another one. Files count by
+  // their names alone, and Errc::usage names one that has moved or is another image now.
+  bool only_adds = false;
   bool takes_companions = false;  // new files that look like thumbnails or masks
   // Called once the changes are known, before the dataset changes.
   std::function<void(const SourceChanges&)> show{};

@@ -9,9 +9,8 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/ingest/groups/compared_arrivals.h"
+#include "libfrag/ingest/groups/hidden_groups.h"
 #include "libfrag/ingest/groups/specimen_rule.h"
-#include "libfrag/ingest/read/early_split.h"
 #include "libfrag/ingest/read/group_rule.h"
 #include "libfrag/ingest/read/old_sources.h"
 #include "libfrag/ingest/survey/partition.h"
@@ -27,33 +26,30 @@ struct Tie {
 class ArrivalPlacer {
  public:
   ArrivalPlacer(const DatasetFolder& old, const std::vector<NextSource>& next,
-                const CutOptions& options, const SourceScan& scan)
+                const ArrivalRequest& request)
       : old_(old),
         next_(next),
-        options_(options),
-        scan_(scan),
+        request_(request),
+        scan_(request.scan),
         stated_(next.size()),
         specimens_(next.size()) {}
 
-  Arrivals run(bool follows_moves) {
+  Arrivals run(Comparison& comparison) {
     read_stated_groups();
-    if (!follows_moves) require_no_moves();
+    if (!request_.follows_moves) require_no_moves();
     const bool has_unstated =
         any_source([this](std::uint32_t i) { return arrives(i) && !stated_[i]; });
     const bool was_joined = find_specimens(has_unstated) && has_unstated;
     tie_equal(stated_, [](const auto& group) { return group.has_value(); });
     tie_equal(specimens_, [](const Specimen& one) { return !one.name.empty(); });
     note_ties("shares its specimen with another", "share their specimens with others");
-    const Sought sought = was_joined     ? Sought::overlaps
-                          : has_unstated ? Sought::turned_copies
-                                         : Sought::copies;
-    const Resemblances similar =
-        compare_arrivals(old_, next_, scan_, options_.whole_bytes, sought, notes_);
+    const Resemblances similar = compare(comparison, has_unstated);
     tie_pairs(similar.copies, "is a copy of");
     tie_pairs(similar.overlaps, "shows the same place as");
+    tie_hidden(similar);
     note_ties("shares the group of a similar one", "share the groups of similar ones");
     require_one_split();
-    if (was_joined && options_.groups.empty()) note_unplaced(similar.copies);
+    if (was_joined && !request_.has_table_of_groups) note_unplaced(similar.copies);
     Arrivals placed{{}, std::move(notes_)};
     for (const Tie& tie : ties_) placed.ties.emplace_back(tie.other, tie.arrival);
     return placed;
@@ -93,7 +89,7 @@ class ArrivalPlacer {
   void require_no_moves() const {
     const auto is_there = [this](const NextSource& one) {
       std::error_code unknown;
-      return std::filesystem::exists(options_.images / file_of_source(one.name), unknown);
+      return std::filesystem::exists(request_.images / file_of_source(one.name), unknown);
     };
     std::multimap<std::string_view, const NextSource*> stored;
     for (const NextSource& one : next_) {
@@ -117,10 +113,32 @@ class ArrivalPlacer {
     }
   }
 
-  NamedColumns columns_of(const std::vector<PlacedFile>& files) const {
-    const Recipe& recipe = old_.catalog().recipe();
-    if (!recipe.labels.has_rows()) return {};
-    return columns_of_files(scan_for_split(options_.images, recipe, &old_, true), files);
+  Partition classes() const {
+    return partition_by(next_.size(), [this](std::uint32_t i) { return next_[i].class_name; });
+  }
+
+  Resemblances compare(Comparison& comparison, bool has_unstated) {
+    if (!any_source([this](std::uint32_t i) { return has_new_pixels(i); })) return {};
+    const Partition numbers = classes();
+    std::vector<ComparedSource> sources;
+    for (std::uint32_t i = 0; i < next_.size(); ++i)
+      sources.push_back({next_[i].name, next_[i].pixels, numbers[i], has_new_pixels(i)});
+    const bool searches = has_unstated && next_.size() <= kMostCompared;
+    return comparison.compare(sources, searches ? Sought::overlaps : Sought::copies, notes_);
+  }
+
+  // If the stored groups follow no rule, the new images may be the first to show the specimens.
+  void tie_hidden(const Resemblances& similar) {
+    const auto is_placed = [this](std::uint32_t i) {
+      return stated_[i] || !specimens_[i].name.empty() || (!next_[i].stored && next_[i].split);
+    };
+    if (similar.appearances.empty() || any_source(is_placed)) return;
+    std::vector<std::string> units;
+    for (std::uint32_t i = 0; i < next_.size(); ++i) units.push_back(unit_of(i));
+    const Partition copies = partition_of(unite_groups(units, similar.copies));
+    const HiddenGroups hidden = find_hidden_groups(
+        {units, classes(), columns_of_files(scan_, units)}, similar.appearances, copies, copies);
+    if (!hidden.taken.empty()) tie_equal(hidden.groups, [](std::uint32_t) { return true; });
   }
 
   // The images of a set merely share their file.
@@ -145,7 +163,7 @@ class ArrivalPlacer {
         was_joined = true;
     }
     if (!was_joined) return false;
-    const NamedColumns columns = columns_of(files);
+    const NamedColumns columns = columns_of_files(scan_, files);
     for (const auto& [first, second] : parted_by_groups(files, columns)) {
       const NextSource &one = next_[sources[first]], &two = next_[sources[second]];
       if (one.split == two.split) continue;
@@ -153,7 +171,7 @@ class ArrivalPlacer {
                        one.split.value_or("") + " and " + two.name + " in " +
                        two.split.value_or("") +
                        "; sources keep their splits, because models may have seen them; to follow "
-                       "the table, divide all images again with frag cut --force --survey");
+                       "the table, divide all images again with frag cut --force");
       break;
     }
     if (!of_arrivals) return true;
@@ -227,7 +245,7 @@ class ArrivalPlacer {
                                        " in " + two.split.value_or("") +
                                        "; nothing was changed. Take " + next_[tie.arrival].name +
                                        " out of the folder or table, or divide all images again "
-                                       "with frag cut --force --survey");
+                                       "with frag cut --force");
     }
   }
 
@@ -262,7 +280,7 @@ class ArrivalPlacer {
 
   const DatasetFolder& old_;
   const std::vector<NextSource>& next_;
-  const CutOptions& options_;
+  const ArrivalRequest& request_;
   const SourceScan& scan_;
   std::vector<std::optional<std::string>> stated_;  // groups, by source
   std::vector<Specimen> specimens_;                 // by source
@@ -274,13 +292,13 @@ class ArrivalPlacer {
 }  // namespace
 
 Arrivals place_arrivals(const DatasetFolder& old, const std::vector<NextSource>& next,
-                        const CutOptions& options, const SourceScan& scan, bool follows_moves) {
+                        const ArrivalRequest& request, Comparison& comparison) {
   const auto is_as_stored = [](const NextSource& one) {
     return one.stored && !one.has_moved && !one.is_replaced;
   };
   const bool has_table = old.catalog().recipe().labels.has_rows();
   if (!has_table && std::ranges::all_of(next, is_as_stored)) return {};
-  return ArrivalPlacer(old, next, options, scan).run(follows_moves);
+  return ArrivalPlacer(old, next, request).run(comparison);
 }
 
 }  // namespace frag

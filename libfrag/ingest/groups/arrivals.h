@@ -4,12 +4,13 @@
 // and as copies. Every cut and update that adds to a dataset passes here. Belongs to one thread.
 #pragma once
 
+#include <filesystem>
 #include <string>
 #include <vector>
 
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/split/united_groups.h"
-#include "libfrag/ingest/cut/cut_options.h"
+#include "libfrag/ingest/groups/comparison.h"
 #include "libfrag/ingest/groups/next_source.h"
 #include "libfrag/labels/labels.h"
 
@@ -20,9 +21,16 @@ struct Arrivals {
   std::vector<std::string> notes;
 };
 
-// Errc::bad_input names a source that would join two splits. Unless `follows_moves`, Errc::usage
+struct ArrivalRequest {
+  std::filesystem::path images;
+  const SourceScan& scan;  // with the other columns of its table
+  bool has_table_of_groups = false;
+  bool follows_moves = true;
+};
+
+// Errc::bad_input names a source that would join two splits. Unless it `follows_moves`, Errc::usage
 // names a new source that is a stored one whose file has moved.
 Arrivals place_arrivals(const DatasetFolder& old, const std::vector<NextSource>& next,
-                        const CutOptions& options, const SourceScan& scan, bool follows_moves);
+                        const ArrivalRequest& request, Comparison& comparison);
 
 }  // namespace frag

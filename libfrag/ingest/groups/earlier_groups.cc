@@ -39,18 +39,20 @@ EarlierGroups::EarlierGroups(const std::filesystem::path& dataset) {
     of_pixels_.emplace(row.pixels, Placed{row.name, row.group});
 }
 
-std::vector<SourcePair> EarlierGroups::pairs_in(const Catalog& catalog,
+std::vector<SourcePair> EarlierGroups::pairs_in(const Tables& tables,
+                                                const std::vector<std::string>& names,
                                                 const NamedColumns& columns) const {
   if (of_pixels_.empty()) return {};
   std::vector<PlacedFile> files;
-  for (const Source& row : catalog.sources()) {
+  for (const Source& row : tables.sources) {
+    const std::string& name = names[files.size()];
     const bool has_class = row.class_number != kNoClass;  // not with a mask
-    PlacedFile file{file_of_source(row.name),
-                    has_class ? catalog.classes().at(row.class_number) : "", std::nullopt};
+    PlacedFile file{file_of_source(name), has_class ? tables.classes.at(row.class_number) : "",
+                    std::nullopt};
     const auto [first, last] = of_pixels_.equal_range(row.pixels);
     for (auto at = first; at != last && (!file.group || file.has_moved); ++at) {
       file.group = at->second.group;
-      file.has_moved = at->second.name != row.name;
+      file.has_moved = at->second.name != name;
     }
     files.push_back(std::move(file));
   }

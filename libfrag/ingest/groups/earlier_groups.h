@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "libfrag/dataset/catalog.h"
 #include "libfrag/dataset/split/united_groups.h"
+#include "libfrag/dataset/tables.h"
 #include "libfrag/ingest/groups/group_candidates.h"
 
 namespace frag {
@@ -21,10 +21,10 @@ class EarlierGroups {
   // Has none if there is no such dataset, if it is damaged, or if its user has stated the groups.
   explicit EarlierGroups(const std::filesystem::path& dataset);
 
-  bool empty() const { return of_pixels_.empty(); }
-
-  // The sources of `catalog` that this rule gives to one specimen. `columns` have a cell for each.
-  std::vector<SourcePair> pairs_in(const Catalog& catalog, const NamedColumns& columns) const;
+  // The sources of `tables` that this rule gives to one specimen. They have the original `names`,
+  // and `columns` have a cell for each.
+  std::vector<SourcePair> pairs_in(const Tables& tables, const std::vector<std::string>& names,
+                                   const NamedColumns& columns) const;
 
  private:
   struct Placed {

@@ -5,12 +5,12 @@
 #include <optional>
 #include <vector>
 
+#include "libfrag/base/csv_cell.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/dataset/split/united_groups.h"
 #include "libfrag/ingest/read/old_sources.h"
 #include "libfrag/labels/scan_notes.h"
 #include "libfrag/labels/tables/table_cells.h"
@@ -19,6 +19,27 @@
 #include "libfrag/labels/tables/table_paths.h"
 
 namespace frag {
+
+void unite_groups(SourceTable& sources, std::span<const SourcePair> pairs) {
+  if (pairs.empty()) return;
+  std::vector<std::string> groups;
+  for (std::size_t i = 0; i < sources.size(); ++i) groups.emplace_back(sources.group(i));
+  const std::vector<std::string> united = unite_groups(groups, pairs);
+  for (std::size_t i = 0; i < groups.size(); ++i) {
+    if (united[i] != groups[i]) sources.set_group(i, united[i]);
+  }
+}
+
+std::string table_of_groups(const std::vector<std::string>& names,
+                            const std::vector<std::string>& groups) {
+  std::map<std::string, std::uint32_t> members;
+  for (const std::string& group : groups) ++members[group];
+  std::string csv = "source,group\n";
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    if (members[groups[i]] > 1) csv += csv_cell(names[i]) + "," + csv_cell(groups[i]) + "\n";
+  }
+  return csv;
+}
 
 GroupTable::GroupTable(const std::filesystem::path& file) : file_(file.string()) {
   const ColumnSearch search{.required = ColumnRole::group};
@@ -79,8 +100,7 @@ void GroupTable::tell_unmatched(const std::set<std::int64_t>& matched) const {
                   {{"rows", names.size()}}});
 }
 
-void GroupTable::apply(Tables& tables, std::size_t settled,
-                       const std::map<std::string, std::string>& originals) const {
+void GroupTable::apply(Tables& tables, const std::map<std::string, std::string>& originals) const {
   const bool is_literal = tables.decoder < Decoder::v3;
   std::vector<std::string> files;
   for (std::uint32_t i = 0; i < tables.sources.size() && !is_literal; ++i)
@@ -103,11 +123,9 @@ void GroupTable::apply(Tables& tables, std::size_t settled,
     }
     return std::nullopt;
   };
-  std::vector<std::string> groups;
   std::vector<SourcePair> pairs;
   std::map<std::string, std::uint32_t> first_of;  // by the table's group
   for (std::uint32_t i = 0; i < tables.sources.size(); ++i) {
-    groups.emplace_back(tables.sources.group(i));
     const std::string name(tables.sources.name(i));
     auto listed = group_of(name);
     if (const auto original = originals.find(name); !listed && original != originals.end())
@@ -117,10 +135,7 @@ void GroupTable::apply(Tables& tables, std::size_t settled,
   if (pairs.empty() && !as_written_.empty())
     throw Error(Errc::bad_input, file_ + " names none of the dataset's sources");
   tell_unmatched(matched);
-  const std::vector<std::string> united = unite_groups(groups, pairs);
-  for (std::size_t i = settled; i < groups.size(); ++i) {
-    if (united[i] != groups[i]) tables.sources.set_group(i, united[i]);
-  }
+  unite_groups(tables.sources, pairs);
 }
 
 }  // namespace frag

@@ -16,13 +16,22 @@
 #include <filesystem>
 #include <map>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "libfrag/dataset/split/united_groups.h"
 #include "libfrag/dataset/tables.h"
 #include "libfrag/labels/tables/label_row.h"
 
 namespace frag {
+
+// As unite_groups() for names, but in the table itself.
+void unite_groups(SourceTable& sources, std::span<const SourcePair> pairs);
+
+// The groups with several sources, as such a table. `names` and `groups` have an entry per source.
+std::string table_of_groups(const std::vector<std::string>& names,
+                            const std::vector<std::string>& groups);
 
 class GroupTable {
  public:
@@ -30,11 +39,10 @@ class GroupTable {
   explicit GroupTable(const std::filesystem::path& file);
 
   // Unites the groups of the sources that the table puts into one group; other sources keep theirs.
-  // The first `settled` sources keep theirs too, and new ones join them. `originals` maps the names
-  // of an anonymous dataset to those in the table. Rows that fit no source get a note, and no more,
-  // because copies may have been deleted since; Errc::bad_input if none fits.
-  void apply(Tables& tables, std::size_t settled = 0,
-             const std::map<std::string, std::string>& originals = {}) const;
+  // `originals` maps the names of an anonymous dataset to those in the table. Rows that fit no
+  // source get a note, and no more, because copies may have been deleted since; Errc::bad_input if
+  // none fits.
+  void apply(Tables& tables, const std::map<std::string, std::string>& originals = {}) const;
 
  private:
   // By the names of files, for a dataset of decoder 3 or later.

@@ -18,19 +18,16 @@ struct NextSource {
   std::optional<std::string> split;     // nullopt: it is still to be drawn
   std::optional<std::uint32_t> stored;  // its number in the dataset; nullopt: it is new
   bool has_moved = false, is_replaced = false;
-  bool is_large = false;  // a slide, which is compared only by its digest
 
   // `row.group` counts unless `group` is set.
   static NextSource of(const ExaminedSource& source, std::optional<std::uint32_t> stored) {
-    constexpr std::int64_t kMostPixels = std::int64_t{1} << 26;
     const Source& row = source.row;
     return {.name = row.name,
             .class_name = source.class_name,
             .pixels = row.pixels,
             .group = source.group.value_or(row.group),
             .split = source.split,
-            .stored = stored,
-            .is_large = row.width * row.height > kMostPixels};
+            .stored = stored};
   }
 };
 

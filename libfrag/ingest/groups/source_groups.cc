@@ -2,61 +2,28 @@
 #include "libfrag/ingest/groups/source_groups.h"
 
 #include <algorithm>
-#include <map>
+#include <ranges>
 #include <set>
-#include <utility>
 
-#include "libfrag/base/csv_cell.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "libfrag/ingest/groups/group_table.h"
-#include "libfrag/ingest/split/splits.h"
-#include "libfrag/ingest/store/new_version.h"
+#include "libfrag/ingest/groups/specimen_rule.h"
+#include "libfrag/ingest/read/old_sources.h"
+#include "libfrag/labels/image_table.h"
+#include "libfrag/labels/label_history.h"
 
 namespace frag {
 namespace {
 
 using SourceNames = std::vector<std::string>;  // a text per source
 
-SourceNames given_groups(const DatasetFolder& folder, const std::filesystem::path& table) {
-  Tables tables = folder.read_tables();
-  if (!table.empty()) GroupTable(table).apply(tables);
-  SourceNames groups;
-  for (std::size_t i = 0; i < tables.sources.size(); ++i)
-    groups.push_back(normal_form(tables.sources.group(i)));
-  return groups;
-}
-
-// The groups that sources have if the user states none: the pages and boxes of a file.
-SourceNames plain_groups(const Catalog& catalog) {
-  SourceNames groups;
-  for (std::size_t i = 0; i < catalog.sources().size(); ++i) {
-    std::string name(catalog.sources().name(i));
-    const std::size_t end = name.find('#', name.find_last_not_of("#0123456789,"));
-    if (catalog.recipe().labels.from != LabelsFrom::set && end != std::string::npos)
-      name.resize(end);
-    groups.push_back(normal_form(name));
-  }
-  return groups;
-}
-
 // Groups of copies are named after a file. The user's have other names, unless a rule states them.
-bool are_stated(const Catalog& catalog, const SourceNames& given, const SourceNames& plain) {
+bool are_stated(const Tables& tables, bool has_names, const SourceNames& given,
+                const SourceNames& plain) {
+  if (!has_names) return partition_of(given) != partition_of(plain);
   const std::set<std::string> files(plain.begin(), plain.end());
-  if (catalog.anonymous()) return partition_of(given) != partition_of(plain);
-  return !catalog.recipe().group.empty() ||
+  return !tables.recipe.group.empty() ||
          std::ranges::any_of(given, [&](const std::string& name) { return !files.contains(name); });
-}
-
-// With masks or outlines, sources are compared with those that have the same classes.
-Partition classes_of_sources(const Catalog& catalog) {
-  return partition_by(catalog.sources().size(), [&](std::uint32_t source) {
-    std::set classes{catalog.sources().class_number(source)};
-    for (const ClassRun& run : catalog.runs(source)) {
-      if (run.count > 0) classes.insert(run.class_number);
-    }
-    return classes;
-  });
 }
 
 // Whether most sources lie in groups of several `units`.
@@ -75,55 +42,42 @@ void follow_earlier(const std::vector<SourcePair>& earlier, SourceGroups& groups
   const auto count = [](const SourceNames& names) { return count_parts(partition_of(names)); };
   SourceNames both = unite_groups(groups.united, earlier);
   if (both == groups.united) return;
-  SourceNames alone = unite_groups(
-      unite_groups(unite_groups(groups.given, groups.copies), groups.overlaps), earlier);
+  SourceNames alone = unite_groups(unite_groups(groups.with_copies, groups.overlaps), earlier);
   const bool cut_across = 2 * count(both) <= std::min(count(alone), count(groups.united));
   groups.united = std::move(cut_across ? alone : both);
   groups.hidden.groups = partition_of(groups.united);
   groups.hidden.follows_earlier = true;
 }
 
-std::string with_count(const GroupEvidence& evidence) {
-  return evidence.origin + " (" + count_of(evidence.groups, "group") + ")";
+// `plain` are the groups that the sources have if the user states none.
+void infer_groups(const Tables& tables, const GroupRequest& request, const SourceNames& plain,
+                  const Resemblances& similar, SourceGroups& groups) {
+  NamedColumns columns;
+  if (request.scan != nullptr) {
+    columns = columns_of_files(*request.scan, groups.names | std::views::transform(file_of_source) |
+                                                  std::ranges::to<std::vector>());
+  }
+  std::erase_if(columns, [&](const auto& column) {
+    return request.has_history &&
+           std::ranges::contains(kHistoryColumns, without_case(column.first));
+  });
+  // With masks or outlines, sources are compared with those that have the same classes.
+  const Partition classes =
+      partition_by(plain.size(), [&](std::uint32_t i) { return classes_of(tables.sources[i]); });
+  groups.overlaps = similar.overlaps;
+  groups.hidden = find_hidden_groups(
+      {plain, classes, columns}, similar.appearances, partition_of(groups.with_copies),
+      partition_of(unite_groups(groups.with_copies, groups.overlaps)));
+  groups.united = unite_groups(groups.given, pairs_of(groups.hidden.groups));
+  follow_earlier(request.earlier.pairs_in(tables, groups.names, columns), groups);
+  groups.are_unknown =
+      (std::ranges::all_of(groups.hidden.taken, &GroupEvidence::may_be_splits) &&
+       !groups.hidden.follows_earlier) ||
+      !places_most(partition_of(groups.united), partition_of(unite_groups(plain, groups.copies)));
 }
 
-}  // namespace
-
-SourceGroups survey_groups(const DatasetFolder& folder, const GroupRequest& request) {
-  const Catalog& catalog = folder.catalog();
-  const SourceNames plain = plain_groups(catalog);
-  SourceGroups groups;
-  groups.given = given_groups(folder, request.table);
-  const bool are_given = !request.table.empty() || are_stated(catalog, groups.given, plain);
-  groups.inferred = request.infers && !are_given;
-  groups.sought = are_given        ? Sought::copies
-                  : request.infers ? Sought::overlaps
-                                   : Sought::turned_copies;
-  Resemblances similar = find_resemblances(folder, groups.sought);
-  groups.copies = std::move(similar.copies);
-  groups.united = unite_groups(groups.given, groups.copies);
-  groups.given_join =
-      !refines(partition_of(groups.given), partition_of(unite_groups(plain, groups.copies)));
-  const Partition copies = partition_of(unite_groups(plain, groups.copies));
-  if (groups.given_join) {
-    groups.are_unknown =
-        std::exchange(groups.inferred, false) &&
-        !places_most(
-            partition_of(groups.united),
-            partition_of(unite_groups(unite_groups(plain, groups.copies), similar.overlaps)));
-  }
-  if (!groups.inferred) return groups;
-
-  groups.overlaps = std::move(similar.overlaps);
-  groups.hidden = find_hidden_groups({plain, classes_of_sources(catalog), request.columns},
-                                     similar.appearances, partition_of(groups.united),
-                                     partition_of(unite_groups(groups.united, groups.overlaps)));
-  groups.united = unite_groups(groups.given, pairs_of(groups.hidden.groups));
-  follow_earlier(request.earlier.pairs_in(catalog, request.columns), groups);
-  groups.are_unknown = (std::ranges::all_of(groups.hidden.taken, &GroupEvidence::may_be_splits) &&
-                        !groups.hidden.follows_earlier) ||
-                       !places_most(partition_of(groups.united), copies);
-  return groups;
+std::string with_count(const GroupEvidence& evidence) {
+  return evidence.origin + " (" + count_of(evidence.groups, "group") + ")";
 }
 
 std::string evidence_for(const HiddenGroups& hidden) {
@@ -165,28 +119,118 @@ std::vector<Notice> doubts_about(const HiddenGroups& hidden) {
   return doubts;
 }
 
-// resplit() would overrule stated splits, and give an id that no cut gives.
-std::string regroup(const DatasetFolder& folder, const SourceNames& groups, bool keeps_splits) {
-  Tables tables = folder.read_tables();
-  bool changed = false;
-  for (std::size_t i = 0; i < groups.size(); ++i) {
-    if (normal_form(tables.sources.group(i)) == groups[i]) continue;
-    tables.sources.set_group(i, groups[i]);
-    changed = true;
-  }
-  if (!changed) return folder.catalog().id();
-  if (!keeps_splits) assign_splits(tables, parse_split(tables.recipe.split), tables.recipe.seed);
-  return amend_version(folder, tables);
+std::string origin_of_stated(const Recipe& recipe, bool has_table) {
+  if (has_table) return "from the table of --groups";
+  if (!recipe.group.empty()) return "from --group " + recipe.group;
+  if (!recipe.labels.table.empty()) return "from " + recipe.labels.table;
+  if (recipe.labels.from == LabelsFrom::csv) return "from " + recipe.labels.file;
+  return "from the labels or the dataset";
 }
 
-std::string table_of_groups(const SourceTable& sources, const SourceNames& groups) {
-  std::map<std::string, std::uint32_t> members;
-  for (const std::string& group : groups) ++members[group];
-  std::string csv = "source,group\n";
-  for (std::size_t i = 0; i < sources.size(); ++i) {
-    if (members[groups[i]] > 1) csv += csv_cell(sources.name(i)) + "," + csv_cell(groups[i]) + "\n";
+void explain_unstated(SourceGroups& groups) {
+  const auto is_part_of_file = [&](const SourcePair& pair) {
+    return groups.names[pair.second].contains('#');
+  };
+  groups.advice = "if several show one specimen or patient, give --group or --groups";
+  if (!groups.hidden.taken.empty() || groups.hidden.follows_earlier || !groups.overlaps.empty()) {
+    groups.origin = evidence_for(groups.hidden);
+    groups.advice =
+        (groups.are_unknown ? "the other images count as independent; " + groups.advice + "; "
+                            : "") +
+        "if each image is a specimen of its own, give --group '(.*)'";
+  } else if (std::ranges::any_of(pairs_of(partition_of(groups.given)), is_part_of_file)) {
+    groups.origin = "the images of one file are one group";
+    groups.advice = "if they show separate specimens, give --group '(.*)'";
+  } else {
+    groups.origin = groups.copies.empty() ? "each image counts as independent"
+                                          : "apart from copies, each image counts as independent";
+    if (groups.sought == Sought::overlaps)
+      groups.origin += ", since no folder, name or column sorts them by likeness";
   }
-  return csv;
+}
+
+void warn_of_classes(const Tables& tables, SourceGroups& groups) {
+  if (tables.recipe.labels.within_sources()) return;
+  const auto class_of = [&](std::uint32_t i) {
+    return tables.classes.at(classes_of(tables.sources[i]).at(0));
+  };
+  const auto described = [&](std::uint32_t i) {
+    return groups.names[i] + " in " + in_quotes(class_of(i));
+  };
+  constexpr std::size_t kNamed = 5;
+  std::vector<std::string> named;
+  std::uint64_t count = 0;
+  for (const auto& [one, other] : groups.copies) {
+    if (class_of(one) == class_of(other)) continue;
+    if (++count <= kNamed) named.push_back(described(one) + " and " + described(other));
+  }
+  if (count == 0) return;
+  if (count > kNamed) named.push_back("and " + count_of(count - kNamed, "more pair"));
+  groups.warnings.push_back(
+      {"copies_in_two_classes",
+       "the same image is in two classes: " + join(named, "; "),
+       {"compare each pair, and if it is a copy, remove the one with the wrong class"},
+       {{"pairs", count}}});
+}
+
+}  // namespace
+
+std::vector<std::uint32_t> classes_of(const Source& source) {
+  if (source.kept.empty()) return {source.class_number};
+  return source.kept | std::views::transform(&KeptClass::class_number) |
+         std::ranges::to<std::vector>();
+}
+
+SourceGroups find_groups(const Tables& tables, const std::map<std::string, std::string>& originals,
+                         const GroupRequest& request, Comparison& comparison) {
+  const auto revealed = [&](const std::string& name) {
+    return originals.empty() ? name : originals.at(name);
+  };
+  const LabelRule& rule = tables.recipe.labels;
+  SourceGroups groups;
+  SourceNames plain;
+  std::vector<ComparedSource> compared;
+  for (const Source& row : tables.sources) {
+    const std::string& name = groups.names.emplace_back(revealed(row.name));
+    groups.given.push_back(normal_form(revealed(row.group)));
+    plain.push_back(normal_form(rule.from == LabelsFrom::set ? name : file_of_source(name)));
+    compared.push_back({name, row.pixels, row.class_number});
+  }
+  const bool has_names = !tables.anonymous || !originals.empty();
+  const bool are_given = request.has_table || are_stated(tables, has_names, groups.given, plain);
+  const bool are_listed = request.scan != nullptr && states_all_specimens(*request.scan, rule);
+  groups.sought = are_given                           ? Sought::copies
+                  : request.independent || are_listed ? Sought::turned_copies
+                                                      : Sought::overlaps;
+  std::vector<std::string> notes;
+  const Resemblances similar = comparison.compare(compared, groups.sought, notes);
+  groups.copies = similar.copies;
+  groups.united = groups.with_copies = unite_groups(groups.given, groups.copies);
+  const SourceNames files_with_copies = unite_groups(plain, groups.copies);
+  groups.given_join = !refines(partition_of(groups.given), partition_of(files_with_copies));
+  if (groups.sought == Sought::overlaps && groups.given_join) {
+    groups.are_unknown =
+        !places_most(partition_of(groups.united),
+                     partition_of(unite_groups(files_with_copies, similar.overlaps)));
+  } else if (groups.sought == Sought::overlaps) {
+    infer_groups(tables, request, plain, similar, groups);
+  }
+
+  if (are_given || are_listed || groups.given_join) {
+    groups.origin = origin_of_stated(tables.recipe, request.has_table);
+  } else {
+    explain_unstated(groups);
+  }
+  groups.notes = doubts_about(groups.hidden);
+  groups.notes.insert(groups.notes.end(), notes.begin(), notes.end());
+  if (!groups.hidden.taken.empty() && count_parts(partition_of(groups.united)) == 1) {
+    groups.warnings.push_back(
+        {"other_groups",
+         "the search has joined all images into one specimen, so no fair test is possible",
+         {"if there are several, state them with {}", {{"group"}, {"table"}}}});
+  }
+  warn_of_classes(tables, groups);
+  return groups;
 }
 
 }  // namespace frag

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string_view>
 #include <unordered_map>
@@ -217,17 +218,22 @@ class RuleFinder {
 
 }  // namespace
 
-NamedColumns columns_of_files(const SourceScan& scan, const std::vector<PlacedFile>& files) {
+NamedColumns columns_of_files(const SourceScan& scan, const std::vector<std::string>& files) {
   std::map<std::string_view, const LabelledFile*> entry_of;
   for (const LabelledFile& file : scan.files) entry_of.emplace(file.name, &file);
   NamedColumns columns;
   for (const std::string& title : scan.other_columns) columns.emplace_back(title, files.size());
   for (std::size_t i = 0; i < files.size(); ++i) {
-    const auto entry = entry_of.find(files[i].name);
+    const auto entry = entry_of.find(files[i]);
     for (std::size_t k = 0; k < columns.size() && entry != entry_of.end(); ++k)
       columns[k].second[i] = entry->second->others[k];
   }
   return columns;
+}
+
+NamedColumns columns_of_files(const SourceScan& scan, const std::vector<PlacedFile>& files) {
+  return columns_of_files(
+      scan, files | std::views::transform(&PlacedFile::name) | std::ranges::to<std::vector>());
 }
 
 std::vector<SourcePair> parted_by_groups(const std::vector<PlacedFile>& files,

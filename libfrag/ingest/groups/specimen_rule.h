@@ -30,6 +30,7 @@ struct Specimen {
 };
 
 // The cells of those columns of the scanned table that have no role.
+NamedColumns columns_of_files(const SourceScan& scan, const std::vector<std::string>& files);
 NamedColumns columns_of_files(const SourceScan& scan, const std::vector<PlacedFile>& files);
 
 // Pairs of files of different groups that the column behind the groups calls one specimen.

@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <ranges>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/mixed_scales.h"
 #include "libfrag/dataset/source_pixels.h"
 #include "libfrag/image/contrast.h"
@@ -323,11 +325,13 @@ class FileExaminer {
     };
     if (whole.empty()) {
       pixels.for_each_band(take);
+      if (settings_.show) whole = pixels.overview(kEdgeOfPicture);
     } else {
-      take(0, pixels.corrected(std::move(whole)));
+      whole = pixels.corrected(std::move(whole));
+      take(0, whole);
     }
     row.pixels = digest.hex();
-    if (settings_.show) settings_.show(row, pixels);
+    if (settings_.show) settings_.show(row, whole);
     if (reduced && brightest < kDark) remark(Remark::dark, 1);
     if (white > row.width * row.height * row.channels / 100) remark(Remark::clipped, 1);
   }
@@ -374,6 +378,13 @@ class FileExaminer {
 };
 
 }  // namespace
+
+std::vector<FileEntries> entries_by_file(const std::vector<LabelledFile>& files) {
+  return files |
+         std::views::chunk_by([](const auto& a, const auto& b) { return a.name == b.name; }) |
+         std::views::transform([](const auto& entries) { return FileEntries(entries); }) |
+         std::ranges::to<std::vector>();
+}
 
 std::string source_name(const LabelledFile& entry, const ImageFile& file, std::uint32_t page) {
   std::string name = entry.name;

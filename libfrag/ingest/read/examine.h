@@ -77,10 +77,14 @@ struct ExamineSettings {
   Decoder decoder = kNewestDecoder;
   // An entry's pixel size also counts if the file gives its own. From decoder 3 on, it always does.
   bool entry_overrules = false;
-  // Gets each source, and its pixels as the dataset will give them.
-  std::function<void(const Source&, const SourcePixels&)> show{};
+  // Gets each source, and its image as DatasetFolder::picture_of() will give it.
+  std::function<void(const Source&, const Image&)> show{};
   bool keeps_masks = false;  // sources with masks or outlines get a row.mask
 };
+
+// The entries of one image file, which is opened once for all its pages and boxes.
+using FileEntries = std::span<const LabelledFile>;
+std::vector<FileEntries> entries_by_file(const std::vector<LabelledFile>& files);
 
 // Each page and box of a file is a source with its own name: "a.tif#2", "a.tif#2#0,0,64,64".
 std::string source_name(const LabelledFile& entry, const ImageFile& file, std::uint32_t page);

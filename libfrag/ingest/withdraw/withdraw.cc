@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "libfrag/audit/fingerprints.h"
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
@@ -309,7 +310,8 @@ class Withdrawer {
     }
     if (!options_.groups.empty() && options_.folder.empty()) {
       notes.emplace_back(
-          "groups that --groups or --survey has joined have one name; --images FOLDER takes them "
+          "groups that --groups or a search for specimens has joined have one name; --images "
+          "FOLDER takes them "
           "from your table instead");
     }
     for (const fs::path& version : damaged_)
@@ -355,8 +357,8 @@ class Withdrawer {
 void require_no_link(const fs::path& dataset) {
   if (!fs::is_symlink(dataset.has_filename() ? dataset : dataset.parent_path())) return;
   const fs::path real = fs::canonical(dataset);
-  for (const fs::path& beside :
-       {report_file_of(real), earlier_versions_of(real), key_file_of(real)}) {
+  for (const fs::path& beside : {report_file_of(real), earlier_versions_of(real), key_file_of(real),
+                                 fingerprints_file_of(real)}) {
     if (!fs::exists(beside)) continue;
     throw Error(Errc::usage, dataset.string() + " is a link, so names would remain in " +
                                  beside.string() + "; withdraw from " + real.string());
@@ -378,6 +380,8 @@ Withdrawal withdraw(const WithdrawOptions& options) {
   }
   Withdrawer withdrawer(options);
   Withdrawal result = withdrawer.run();
+  for (const char* suffix : {"", kUnfinished})
+    fs::remove(fingerprints_file_of(options.dataset).string() + suffix);
   if (withdrawer.changes()) result.id = withdrawer.publish(*staging);
   return result;
 }

@@ -86,9 +86,8 @@ bool holds_renamed(const fs::path& dataset, const SourceScan& scan, bool force) 
   return false;
 }
 
-ModelDataset cut_or_update(const CutOptions& options) {
-  if (!options.expects_updates || !fs::exists(options.dataset / kDatasetFile))
-    return {cut(options)};
+CutResult cut_or_update(const CutOptions& options) {
+  if (!fs::exists(options.dataset / kDatasetFile)) return cut(options);
   std::string reason;
   try {
     reason = reason_to_cut(options);
@@ -97,18 +96,20 @@ ModelDataset cut_or_update(const CutOptions& options) {
                                      .dataset = options.dataset,
                                      .groups = options.groups,
                                      .keep_days = 0,
-                                     .as_cut = true});
+                                     .as_cut = true,
+                                     .search = options.search});
       tell_choice({"dataset", "updated", text_of_changes(updated.changes)});
-      return {std::move(updated.cut), true};
+      return std::move(updated.cut);
     }
   } catch (const Error& error) {
     // It is damaged, or a group would lie in two splits. A fault of the images recurs in the cut.
     if (error.code() != Errc::bad_input && error.code() != Errc::not_found) throw;
+    if (!error.notice().answers.empty()) throw;
     const std::string problem = error.what();
     reason = problem.substr(0, problem.find(';'));
   }
   tell_choice({"dataset", "cut again", reason});
-  return {cut(options)};
+  return cut(options);
 }
 
 }  // namespace frag::trainer

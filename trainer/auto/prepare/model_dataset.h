@@ -12,14 +12,9 @@ namespace frag::trainer {
 // or `force` allows it. Errc::usage if it is one of other images, or has foreign files.
 bool holds_renamed(const std::filesystem::path& dataset, const SourceScan& scan, bool force);
 
-struct ModelDataset {
-  CutResult cut;
-  bool is_updated = false;  // so its sources have kept their splits
-};
-
-// Updates the dataset if `options` expect that and it was cut in the same way, or else cuts it.
-// Either way it then has just the images, classes and groups that are stated now, in the same
-// order.
-ModelDataset cut_or_update(const CutOptions& options);
+// Updates the dataset if it was cut in the same way, so that its sources keep their splits, or else
+// cuts it. Either way it then has just the images, classes and groups that a cut would give it, in
+// the same order.
+CutResult cut_or_update(const CutOptions& options);
 
 }  // namespace frag::trainer

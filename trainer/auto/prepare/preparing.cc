@@ -61,7 +61,8 @@ void require_no_recipe(const DataRequest& request) {
 }
 
 // A folder of images may hold an archive besides, so it counts as tars only if it has no image.
-bool cut_unless_tars(const DataRequest& request, const fs::path& model, PreparedData& data) {
+SourceGroups cut_unless_tars(const DataRequest& request, const fs::path& model,
+                             PreparedData& data) {
   try {
     return cut_for_model(request, model, data);
   } catch (const Error& error) {
@@ -194,9 +195,9 @@ PreparedData prepare_data(const DataRequest& request, const fs::path& model) {
   const DataKind kind = kind_of_places(request.places);
   const bool is_own = kind == DataKind::images;
   PreparedData data;
-  bool keeps_splits = true;
+  SourceGroups groups;
   if (is_own) {
-    keeps_splits = cut_unless_tars(request, model, data);
+    groups = cut_unless_tars(request, model, data);
   } else {
     require_no_recipe(request);
     data.target = request.target;
@@ -209,11 +210,12 @@ PreparedData prepare_data(const DataRequest& request, const fs::path& model) {
     describe_given(data.folder->catalog(), data.is_for_maps());
     const Catalog& catalog = data.folder->catalog();
     request.before_working(workload_of_dataset(catalog, request), catalog.recipe());
+    groups = find_groups_of_dataset(*data.folder, request);
   }
   tell_choice(choice_of_labels(data.folder->catalog(), data.is_for_maps()));
-  find_groups(request, keeps_splits, data);
+  take_groups(groups, data);
   const fs::path table = model / kModelGroups;
-  if (is_own) store_groups(table, request, keeps_splits, data);
+  if (is_own) write_groups(table, request, groups, data.folder->catalog().sources());
   const bool has_groups = lies_within(data.folder->path(), model) && fs::exists(table);
   write_model_recipe(request, model, data.folder->catalog(), has_groups);
   return data;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The part of prepare_data() that finds and stores the groups.
+// The part of prepare_data() that takes the groups, and tells the user about them.
 #pragma once
 
 #include <filesystem>
@@ -9,14 +9,15 @@
 
 namespace frag::trainer {
 
-// Fills the groups of `data` by survey_groups(). Warns of copies in two classes, and of groups in
-// two splits if those stay. Changes no file.
-void find_groups(const DataRequest& request, bool keeps_splits, PreparedData& data);
+// For a dataset that is already cut. Warns of groups in two splits. Changes no file.
+SourceGroups find_groups_of_dataset(const DatasetFolder& folder, const DataRequest& request);
 
-// Gives the dataset of `data` these groups, and opens it again. It is then the one that a cut with
-// the table `file` makes, which is written if the request has a table or if groups changed, else
-// removed.
-void store_groups(const std::filesystem::path& file, const DataRequest& request, bool keeps_splits,
-                  PreparedData& data);
+// Fills the groups of `data`.
+void take_groups(const SourceGroups& groups, PreparedData& data);
+
+// Writes the table with which a cut gives the groups of this dataset, or removes it if the cut
+// needs none.
+void write_groups(const std::filesystem::path& file, const DataRequest& request,
+                  const SourceGroups& groups, const SourceTable& sources);
 
 }  // namespace frag::trainer

@@ -15,12 +15,11 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/recipe/cell_grid.h"
 #include "libfrag/image/formats/formats.h"
+#include "libfrag/ingest/cut/cut.h"
 #include "libfrag/ingest/cut/tell_skipped.h"
 #include "libfrag/ingest/groups/group_notes.h"
 #include "libfrag/ingest/survey/auto_tile.h"
-#include "libfrag/ingest/survey/folder_survey.h"
-#include "libfrag/ingest/survey/given_images.h"
-#include "libfrag/ingest/survey/given_labels.h"
+#include "libfrag/ingest/survey/surveyed_folder.h"
 #include "libfrag/labels/image_table.h"
 #include "libfrag/labels/label_history.h"
 #include "libfrag/labels/scan_notes.h"
@@ -80,48 +79,41 @@ AskedRecipe with_auto_defaults(const DataRequest& request, bool of_slides) {
   return {request.recipe, std::move(keys)};
 }
 
-// The request with the keys that the survey proposes.
-DataRequest with_proposals(DataRequest request, const fs::path& images, PreparedData& data) {
-  if (!request.surveys_layout) return request;
-  SurveyScope scope{
-      .classes = request.classes,
-      .labels = {.masks = request.masks, .trains = request.masks != MaskSearch::never},
-      .offers_groups = request.groups.empty() && !request.independent &&
-                       fs::is_directory(request.places.front())};
-  std::vector<KeyText> others = request.keys;
-  scope.labels.stated = take_open_keys(request.recipe, others, request.masks);
+FolderRequest folder_request_of(const DataRequest& request) {
+  FolderRequest folder{.images = request.places.front(),
+                       .recipe = request.recipe,
+                       .keys = request.keys,
+                       .command = request.command};
+  const bool has_depths = task_of(request.target).has_depths;
+  if (has_depths) folder.defaults = {{"objects", "true"}};
+  if (!request.surveys_layout) return folder;
+  folder.scope = {.classes = request.classes,
+                  .labels = {.masks = request.masks, .trains = request.masks != MaskSearch::never},
+                  .offers_groups = request.groups.empty() && !request.independent};
   if (request.surveys_pixels)
-    scope.pixels = {.blends_dyes = request.blends_dyes,
-                    .stretches = task_of(request.target).has_depths};
-  const AskedRecipe asked(request.recipe, std::move(others));
-  FolderSurvey survey = survey_folder(images, asked, scope);
+    folder.scope->pixels = {.blends_dyes = request.blends_dyes, .stretches = has_depths};
+  return folder;
+}
+
+// The request with the keys that the survey proposes.
+DataRequest with_proposals(DataRequest request, const SurveyedFolder& surveyed,
+                           PreparedData& data) {
+  request.keys = surveyed.stated_keys();
   const LabelScope given{.stated = request.keys};
   // Annotations that --labels names give classes to fragments, with or without a table.
   const bool has_table =
       given.states("table") && (!given.states("labels") || given.value_of("labels") == "geojson");
-  for (Proposal& reading : survey.readings) {  // only `auto` has a command, and these options
-    std::erase_if(reading.more, [&](const KeyText& key) {
-      return request.command.empty() && (key.first == "per" || key.first == "only-split");
-    });
-  }
-  const bool has_regions = survey.has_other_labels || scope.labels.states("labels") ||
-                           asked.provisional().labels.within_sources();
+  const bool has_regions = surveyed.recipe().provisional().labels.within_sources();
   if (request.masks == MaskSearch::always && !has_regions) {
     throw Error(Errc::usage,
-                Notice("no_masks", "found no masks or outlines in " + images.string(),
+                Notice("no_masks", "found no masks or outlines in " + surveyed.images().string(),
                        {"name them, as with {}; images that have none are mapped by a prediction",
                         {{"labels", "masks/{stem}.png"}, {"labels", "{dir}/{stem}.geojson"}}}));
   }
-  survey.require_clear(request.command + options_text({}, request.keys), request.command);
-  std::vector<KeyText> completed = request.keys;
-  for (const Proposal& proposal : survey.proposals)
-    completed.emplace_back(proposal.key, proposal.value);
-  const bool has_found_masks =
-      request.masks == MaskSearch::without_classes &&
-      (survey.has_other_labels || scope.labels.states("labels") || has_table) &&
-      AskedRecipe(request.recipe, completed).provisional().labels.within_sources();
+  const bool has_found_masks = request.masks == MaskSearch::without_classes && has_regions &&
+                               (surveyed.has_completed_labels() || has_table);
   data.target = has_found_masks ? Target::pixel : request.target;
-  for (const Proposal& proposal : survey.proposals) {
+  for (const Proposal& proposal : surveyed.survey().proposals) {
     if (proposal.key == "dyes" && request.keeps_dyes(data.target)) {
       data.has_kept_dyes = true;
       continue;
@@ -129,8 +121,8 @@ DataRequest with_proposals(DataRequest request, const fs::path& images, Prepared
     tell_choice({"survey", proposal.option(), proposal.evidence});
     request.keys.emplace_back(proposal.key, proposal.value);
   }
-  tell_notes(survey.notes);
-  data.learned_splits = survey.learned_splits;
+  tell_notes(surveyed.notes());
+  data.learned_splits = surveyed.survey().learned_splits;
   return request;
 }
 
@@ -275,12 +267,6 @@ std::string splits_besides_test(const SourceScan& scan) {
   return splits.erase("test") > 0 ? join({splits.begin(), splits.end()}, ",") : "";
 }
 
-bool states_splits(const Survey& survey) {
-  return std::ranges::any_of(survey.headers, [](const Headers& headers) {
-    return !headers.sources.empty() && headers.sources.front().split.has_value();
-  });
-}
-
 }  // namespace
 
 bool lies_within(const fs::path& path, const fs::path& folder) {
@@ -311,24 +297,15 @@ void require_two_classes(const std::vector<std::string>& classes, const LabelRul
                      remedy));
 }
 
-bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData& data) {
-  GivenImages given(asked.places.front());
-  const fs::path& images = given.folder();
-  tell_notes(given.notes());
-  DataRequest request = asked;
-  tell_notes(settle_labels(request.keys, request.recipe, given));
-  if (task_of(request.target).has_depths &&
-      std::ranges::count(request.keys, "objects", &KeyText::first) == 0)
-    request.keys.emplace_back("objects", "true");
-  if (given.is_unpacked() && !request.recipe.empty())
-    given.enter_top_folder(labels_text(AskedRecipe(request.recipe, {}).provisional().labels));
-  request = with_proposals(std::move(request), images, data);
+SourceGroups cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData& data) {
+  const SurveyedFolder surveyed(folder_request_of(asked));
+  const fs::path& images = surveyed.images();
+  DataRequest request = with_proposals(asked, surveyed, data);
   request.check_target(data.target);
   const Recipe provisional = with_auto_defaults(request, false).provisional();
   Survey survey = survey_for_model(images, provisional);
   require_apart(images, fs::absolute(model), survey.scan);
   if (!request.allows_one_class) require_two_classes_in(survey, provisional.labels);
-  data.states_specimens = states_all_specimens(survey.scan, provisional.labels);
   if (!provisional.labels.table.empty()) data.learned_splits = splits_besides_test(survey.scan);
   const SlideCount slides = count_slides(survey);
   if (data.is_for_maps() && slides.are_usual() && is_resolution_open(request)) {
@@ -349,7 +326,12 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
     options.storage = Storage::in_place;
   options.groups = request.groups;
   options.decoder = std::max(request.decoder, Decoder::v3);
-  options.expects_updates = request.updates;
+  SourceGroups groups;
+  options.search = {.independent = request.independent,
+                    .has_history = request.has_history,
+                    .asks = surveyed.has_chosen_splits() && request.masks != MaskSearch::never,
+                    .unites = !request.keeps_groups,
+                    .show = [&groups](const SourceGroups& found) { groups = found; }};
   options.replaces_any = holds_renamed(options.dataset, survey.scan, request.force);
   data.stated_tile = settled.reason.empty() && settled.recipe.fit != Fit::whole;
   data.stated_angles = AskedRecipe(request.recipe, request.keys).states("angles");
@@ -360,9 +342,7 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
 
   make_folders(model);
   request.before_writing();
-  data.earlier = EarlierGroups(options.dataset);
-  auto [result, is_updated] = cut_or_update(options);
-  data.is_updated = is_updated;
+  CutResult result = request.updates ? cut_or_update(options) : cut(options);
   data.folder = std::make_unique<const DatasetFolder>(options.dataset);
   const Catalog& catalog = data.folder->catalog();
   std::vector<std::string> hints;
@@ -388,9 +368,8 @@ bool cut_for_model(const DataRequest& asked, const fs::path& model, PreparedData
   const bool warns = !request.has_history && std::erase(result.notes, unlisted) > 0;
   tell_notes(result.notes, result.notices);
   if (warns) tell_warning(unlisted + "; the classifier does not learn from those");
-  const bool has_splits = states_splits(survey);
   if (request.keeps_rows) data.rows = {std::move(survey), images, provisional};
-  return has_splits;
+  return groups;
 }
 
 }  // namespace frag::trainer

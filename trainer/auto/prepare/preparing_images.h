@@ -18,9 +18,9 @@ bool lies_within(const std::filesystem::path& path, const std::filesystem::path&
 void require_two_classes(const std::vector<std::string>& classes, const LabelRule& rule,
                          const std::vector<std::string>& hints = {});
 
-// Cuts asked.places.front() into the model's dataset, and fills all of `data` except its groups.
-// Returns true if the labels state splits.
-bool cut_for_model(const DataRequest& asked, const std::filesystem::path& model,
-                   PreparedData& data);
+// Cuts asked.places.front() into the model's dataset, and fills all of `data` except its groups,
+// which it returns.
+SourceGroups cut_for_model(const DataRequest& asked, const std::filesystem::path& model,
+                           PreparedData& data);
 
 }  // namespace frag::trainer

@@ -15,7 +15,7 @@
 #include "frag/cut.h"
 #include "libfrag/dataset/folder.h"
 #include "libfrag/dataset/split/united_groups.h"
-#include "libfrag/ingest/groups/earlier_groups.h"
+#include "libfrag/ingest/groups/source_groups.h"
 #include "libfrag/ingest/read/survey.h"
 #include "libfrag/ingest/survey/folder_survey.h"
 #include "libfrag/labels/labels.h"
@@ -77,14 +77,12 @@ struct PreparedRows {
 
 struct PreparedData {
   std::optional<PreparedRows> rows;  // on request, if images were cut
-  bool states_specimens = false;     // a table of images has one in every row
   std::unique_ptr<const DatasetFolder> folder;
   std::vector<std::uint32_t> groups;     // per source, from 0, with all that was found united
   std::vector<std::string> group_names;  // by number
   bool stated_groups = false;            // the user's own groups join several sources
   std::vector<Column> columns;           // values per source
   std::vector<SkippedImage> skipped;
-  EarlierGroups earlier;
   std::vector<std::string> own_groups;  // per source, before copies are united
   std::vector<SourcePair> copies;
   // As `groups`, but without overlaps and hidden specimens. Empty if there are none.
@@ -94,8 +92,6 @@ struct PreparedData {
   std::string learned_splits;
   bool searched_groups = false;
   bool unknown_specimens = false;  // see SourceGroups::are_unknown
-  bool is_updated =
-      false;  // the model's folder had the dataset, and its sources have kept their splits
   Target target = Target::item;
   bool has_kept_dyes = false;  // for a network; an encoder needs them blended
 
