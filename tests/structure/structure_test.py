@@ -39,7 +39,12 @@ MAY_NAME_STREAMS = (
 AUTO_FOLDERS = (
     "plan", "prepare", "heads", "encoder", "task", "pixels", "objects", "images", "labelling",
 )  # fmt: skip
-AUTO_ORDER = *AUTO_FOLDERS, "automatic.h", "automatic.cc"
+INGEST_FOLDERS = "read", "survey", "store", "groups", "split", "cut", "withdraw"
+# The parts of these folders include only earlier ones.
+ORDERS = {
+    "trainer/auto/": (*AUTO_FOLDERS, "automatic.h", "automatic.cc"),
+    "libfrag/ingest/": (*INGEST_FOLDERS, "recipe_options.h", "recipe_options.cc"),
+}
 OF_A_TASK = re.compile(
     r"/(pixels|objects|images)/|/map_\w+\.\w+$|pixel_method|predict_pixels|model/classifier"
 )
@@ -277,16 +282,24 @@ def check_printing(sources):
     ]
 
 
+def check_orders(sources):
+    problems = []
+    for path, lines in sources.items():
+        folder = "/".join(path.split("/")[:2]) + "/"
+        for number, _, name in includes_of(lines) if folder in ORDERS else ():
+            if not name.startswith(folder):
+                continue
+            here, there = (ORDERS[folder].index(one.split("/")[2]) for one in (path, name))
+            if there > here:
+                problems.append(f"{path}:{number}: includes {name}, which comes later in {folder}")
+    return problems
+
+
 def check_auto(sources):
-    """A folder of `auto` includes only earlier ones, and few files ask which task they have."""
+    """Few files of the trainer ask which task they have."""
     problems, asking = [], []
     for path, lines in sources.items():
         parts = path.split("/")
-        for number, _, name in includes_of(lines) if path.startswith("trainer/auto/") else ():
-            if not name.startswith("trainer/auto/"):
-                continue
-            if AUTO_ORDER.index(name.split("/")[2]) > AUTO_ORDER.index(parts[2]):
-                problems.append(f"{path}:{number}: includes {name}, which comes later in auto")
         if parts[0] == "trainer" and not OF_A_TASK.search(path):
             asking += [f"{path}:{n}" for n, line in enumerate(lines, 1) if ASKS.search(line)][:1]
     if len(asking) > MOST_ASKING:
@@ -316,7 +329,7 @@ def check(root):
                 problems += check_library(path, number, name, modules)
     problems += check_cycles(edges, is_split_unit)
     problems += check_cycles(headers, lambda cycle: False)
-    problems += check_openings(sources) + check_scripts(root)
+    problems += check_openings(sources) + check_scripts(root) + check_orders(sources)
     return problems + check_named_files(sources) + check_printing(sources) + check_auto(sources)
 
 
@@ -326,6 +339,7 @@ def check_planted_faults():
         PAGE: "`libfrag/include/` `libfrag/base/` `libfrag/api/` `libfrag/top/` `libfrag/gone/`",
         "libfrag/CMakeLists.txt": "frag_library(libfrag/base LIBRARIES PkgConfig::XXHASH)\n"
         "frag_library(libfrag/top USES libfrag/base)  # USES tools\n"
+        "frag_library(libfrag/ingest USES libfrag/base)\n"
         "frag_library(libfrag/api USES libfrag/top O3 tools)\n",
         "trainer/CMakeLists.txt": "frag_library(trainer/distributed USES libfrag/base)\n",
         "server/mirror/CMakeLists.txt": "frag_program(fragd server/mirror USES libfrag/top)\n",
@@ -353,6 +367,9 @@ def check_planted_faults():
         "server/mirror/serve.h": "// Serves, see base/unit.h.\n// And base/lost.h.\n",
         "tools/tool.cc": '#include "server/mirror/serve.h"\nstd::puts("a program");\n',
         "libfrag/unlisted/unit.cc": "",
+        "libfrag/ingest/cut/late.h": '// Late.\n#include "libfrag/ingest/read/early.h"\n',
+        "libfrag/ingest/read/early.h": "// Early.\n",
+        "libfrag/ingest/read/upward.cc": '#include "libfrag/ingest/cut/late.h"\n',
     }
     expected = {
         f"{PAGE}:1",
@@ -373,6 +390,7 @@ def check_planted_faults():
         "server/mirror/serve.h:4",
         "tools/tool.cc:3",
         "libfrag/unlisted:1",
+        "libfrag/ingest/read/upward.cc:3",
     }
     with tempfile.TemporaryDirectory() as root:
         for path, text in files.items():
