@@ -55,7 +55,7 @@ void print_summary(const CutRequest& options, const CutResult& result) {
     std::cout << "key    " << key_file_of(options.dataset).string() << " (keep it secret)\n";
   if (!result.parent.empty()) std::cout << "parent " << result.parent << "\n";
   std::cout << "id " << result.id << "\n\n";
-  print_splits(DatasetFolder(options.dataset).catalog());
+  print_splits(DatasetFolder(options.dataset).catalog(), true);
   std::cout << "\nspecimens: " << result.specimens << "\n";
 }
 

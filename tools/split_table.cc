@@ -48,11 +48,13 @@ std::string padded(const std::string& text, std::size_t columns) {
   return text + std::string(letters < columns ? columns - letters : 1, ' ');
 }
 
-void print_splits(const Catalog& catalog) {
-  const auto row = [](const std::string& split, const std::string& name, const std::string& sources,
-                      const std::string& fragments, const std::string& specimens) {
+void print_splits(const Catalog& catalog, bool with_specimens) {
+  const auto row = [&](const std::string& split, const std::string& name,
+                       const std::string& sources, const std::string& fragments,
+                       const std::string& specimens) {
     std::cout << padded(split, 10) << padded(name, 24)
-              << std::format("{:>9}{:>14}{:>14}\n", sources, fragments, specimens);
+              << std::format("{:>9}{:>14}", sources, fragments)
+              << (with_specimens ? std::format("{:>14}\n", specimens) : "\n");
   };
   const auto specimens = count_specimens(catalog);
   row("split", "class", "sources", "fragments", "specimens");

@@ -13,7 +13,7 @@
 namespace frag {
 
 // Prints a table to standard output.
-void print_splits(const Catalog& catalog);
+void print_splits(const Catalog& catalog, bool with_specimens = false);
 
 // {"train": {"cells": {"sources": 3, "fragments": 900, "specimens": 2}, ...}, ...}
 Json splits_json(const Catalog& catalog);
