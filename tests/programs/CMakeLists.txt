@@ -9,6 +9,7 @@ frag_script_test("frag doctor says what is in the way" SCRIPT frag/doctor_test.p
 frag_script_test("frag cut extends and replaces datasets" SANITIZED SCRIPT frag/cut_options_test.sh)
 frag_script_test("frag update follows the folder and the labels" SANITIZED
   SCRIPT frag/update_test.py)
+frag_script_test("frag cut keeps each specimen in one split, or asks" SCRIPT frag/specimens_test.py)
 frag_script_test("the survey reads published layouts" SANITIZED SCRIPT frag/layouts_test.py)
 frag_script_test("the table of images can be corrected and given back" SANITIZED
   SCRIPT frag/table_test.py)
@@ -210,6 +211,13 @@ if(FRAG_TRAINER)
     SCRIPT frag/workbench_test.py ARGS learning)
   frag_script_test("frag workbench continues and stops a training, and doubts noise"
     SCRIPT frag/workbench_test.py ARGS noise)
+  if(FRAG_PYTHON_PACKAGE)
+    add_executable(cut_in_cpp frag/cut_in_cpp.cc)
+    target_link_libraries(cut_in_cpp PRIVATE frag_options libfrag_api)
+    add_dependencies(tests cut_in_cpp)
+    frag_script_test("every interface makes the same dataset of a folder" PRELOADED
+      SCRIPT frag/one_way_test.py)
+  endif()
   frag_script_test("frag workbench reacts to the data of messages" PRELOADED
     SCRIPT frag/workbench_test.py ARGS notices)
   frag_script_test("frag workbench finds labels in names, tables, masks and outlines" PRELOADED
