@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The page of JSON outputs: keys and types from real output, and meanings from outputs.ini.
 
-The long test in tests/compatibility/surface/ runs all commands. It provides their output, and fails
+The long test in tests/compatibility/outputs/ runs all commands. It provides their output, and fails
 if the page lacks a key. Between its runs, the page itself is the record of keys and types.
 """
 
@@ -92,12 +92,12 @@ def shapes_of(outputs: Outputs) -> Shapes:
 
 
 def observed(build: Path) -> Shapes:
-    """Starts the test of the surface as ctest would, and lets it save the outputs."""
+    """Starts the test of the outputs as ctest would, and lets it save the outputs."""
     listing = subprocess.check_output(["ctest", "--show-only=json-v1", "--test-dir", build])
     tests = json.loads(listing)["tests"]
-    test = next((one for one in tests if "surface_test.py" in str(one.get("command"))), None)
+    test = next((one for one in tests if "outputs_test.py" in str(one.get("command"))), None)
     if test is None:
-        sys.exit(f"{build} lacks the test of the surface; build the preset test")
+        sys.exit(f"{build} lacks the test of the outputs; build the preset test")
     (variables,) = (one["value"] for one in test["properties"] if one["name"] == "ENVIRONMENT")
     environment = os.environ | dict(variable.split("=", 1) for variable in variables)
     with tempfile.NamedTemporaryFile() as file:
@@ -157,7 +157,7 @@ def page(commands: list[Command], shapes: Shapes) -> str:
     parts = [OPENING]
     for name in *names, *VERDICTS:
         if name not in shapes:
-            sys.exit(f"use {name} --json in a step in tests/compatibility/surface/, and {REMEDY}")
+            sys.exit(f"use {name} --json in a step in tests/compatibility/outputs/, and {REMEDY}")
         for heading in sorted(one for one in shapes if one.partition(" --")[0] == name):
             if unseen := sorted(meanings()[heading].keys() - shapes[heading].keys() - {"."}):
                 sys.exit(f"outputs.ini has keys that {heading} has not printed: {unseen}; {REMEDY}")

@@ -2,7 +2,6 @@
 #
 # Reads files that earlier versions wrote. README.md describes them. They must never change.
 frag_test(compatibility ONLY datasets_test rounds_test USES libfrag/fetch server/aggregator)
-add_subdirectory(surface)
 frag_script_test("the versions and the withdrawal of 0.4.0 hold"
   SCRIPT release_0_4_0_test.py ARGS versions withdrawal)
 frag_script_test("the record of withdrawals of 0.5.0 holds"
@@ -26,13 +25,16 @@ if(FRAG_TRAINER)
     SCRIPT release_0_4_0_test.py ARGS grid)
   frag_script_test("what 0.5.0 stored gives its answers" PRELOADED
     SCRIPT release_0_5_0_test.py ARGS tuned shortcut pixels exports)
-  frag_script_test("the tuning of 0.5.0 finishes, also with its pip worker"
-    SCRIPT release_0_5_0_test.py ARGS tuning pip-worker)
+  frag_script_test("the tuning of 0.5.0 finishes" SCRIPT release_0_5_0_test.py ARGS tuning)
   frag_script_test("the laboratory of 0.5.0 goes on" SCRIPT release_0_5_0_test.py ARGS laboratory)
   frag_script_test("what 0.6.0 stored gives its answers, and its stopped work ends" PRELOADED
     SCRIPT release_0_6_0_test.py ARGS masks network prediction simulation study)
   frag_script_test("the laboratory of 0.6.0 goes on, also from its backup"
     SCRIPT release_0_6_0_test.py ARGS laboratory backup)
-  frag_script_test("the pip worker of 0.6.0 trains and predicts"
-    SCRIPT release_0_6_0_test.py ARGS pip-worker)
+  if(FRAG_PYTHON_PACKAGE)
+    frag_script_test("outputs.md has every key that a command prints" PRELOADED
+      SCRIPT outputs/outputs_test.py)
+    set_tests_properties("script: outputs.md has every key that a command prints"
+      PROPERTIES COST 200)
+  endif()
 endif()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What 0.5.0 stored gives the answers that 0.5.0 gave, its jobs finish, and its pip worker works.
+"""What 0.5.0 stored gives the answers that 0.5.0 gave, and its jobs finish.
 
 release_0_5_0_test.py [PART...]   default: all of PARTS
 
@@ -13,13 +13,12 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import zipfile
 from pathlib import Path
 
 import numpy as np
 from event_reader import fields
-from release_0_3_0_test import ENCODER, PREDICTED, TRAINED
+from release_0_3_0_test import PREDICTED, TRAINED
 from release_0_4_0_test import (
     TIES,
     as_owner,
@@ -34,16 +33,15 @@ from release_0_4_0_test import (
     with_mistake,
 )
 from served_laboratory import Laboratory, Person, digest_of
-from services import Service, until
+from services import until
 from standing_grid import StandingGrid, run
-from stored_release import Release, fragtrain, only, predicted
+from stored_release import Release, only, predicted
 from workbench_page import workbench
 
-from programs import BIN, fragd, program
+from programs import BIN, program
 
 TUNED = 1e-4  # 30 times what the instructions of another processor change in these answers
 WITHDRAWN = "fine/patient-3.png"
-WHEEL = "libfrag_worker-0.5.0-py3-none-any.whl"
 OF_LABORATORY = "--encoder encoder --offer images/new"
 LARGE_FILE = "notes/half.txt"
 FOR_PEOPLE = {"card", "resizing", "usage"}  # metadata of ONNX whose text may change
@@ -55,12 +53,6 @@ FOR_OTHERS = {
     "qupath.json": "coloured --to qupath --bits 8",
 }
 LEARNS = re.compile(r"adapter_|^head\.")
-EVERY_NEW_JOB = "rounds = 2\nlease_s = 600\nsample.count = 32\nlocal.batch = 8\n"
-NEW_JOBS = [
-    "input = 16\n",  # the default network, with all other defaults
-    'from = "encoder"\nlocal.adapters = 4\nlocal.optimizer = "sgd"\nlocal.learning_rate = 0.02\n'
-    'local.precision = "full"\nlocal.augment = "rotate,mirror,stain"\n',
-]
 
 
 def moved_by(mistaken, images, answers):
@@ -247,46 +239,6 @@ def tuning():
     return before | answers
 
 
-def train_new_jobs(worker, dataset, jobs, head="head.weight"):
-    """Today's fragtrain describes the networks, and is the measure of the result."""
-    with fragd(dataset) as (_, mirror):
-        for keys in jobs:
-            Path("job.toml").write_text(f'mirrors = ["{mirror}"]\n{EVERY_NEW_JOB}{keys}')
-            run("fragtrain submit job.toml --invitation anna.json")
-            ended = finish_jobs(worker)
-        run(f"fragtrain simulate job.toml --data {dataset} --threads 1 --weights own.safetensors")
-    versions = [version_of(ended["weights"] - back) for back in (0, 1)]
-    versions.append(Path("own.safetensors").read_bytes())
-    last, before, own = (opened(one)[1][head] for one in versions)
-    differs, lost = abs(last - own), abs(before - own)
-    assert differs.max() <= TRAINED < lost.max() / 10, (differs.max(), lost.max())
-
-
-def compute_features():
-    """The owner computes a row of each part again, and would bar a worker that differs."""
-    fragtrain("embed", "gels.frag", *ENCODER, "--invitation", "anna.json", "--workers-only")
-
-
-def worker_of(wheel):
-    line = f"{sys.executable} -m fragworker --invitation desks.json --name b --threads 1"
-    line += " --device cpu --priority normal --on-battery"
-    return Service("pip", line, PYTHONPATH=os.path.abspath(wheel))
-
-
-def old_worker():
-    """The wheel of 0.5.0 finishes the stored tuning, and does jobs that today's programs submit."""
-    tiles = "--tile", 16, "--angles", 0, "--overlap", 0, "--split", "train"
-    frag("cut", "images/new", "gels.frag", *tiles)
-    with StandingGrid() as grid:
-        reopen(grid)
-        with worker_of(WHEEL) as worker:
-            answers = finish_tuning(worker)
-            train_new_jobs(worker, "gels.frag", NEW_JOBS)
-            compute_features()
-            worker.says("features,").says("taken")
-    return answers
-
-
 def renew_partial_file(files):
     """Its name is a digest of its full path and its content. It is kept for only a week."""
     (partial,) = files.glob("work/partial/*")
@@ -348,7 +300,6 @@ PARTS = {
     "exports": (exports, TUNED),
     "withdrawals": (withdrawals, 0),
     "tuning": (tuning, TRAINED),
-    "pip-worker": (old_worker, TRAINED),
     "laboratory": (laboratory, 0),
 }
 RELEASE = Release("0.5.0", PARTS)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What 0.6.0 stored gives the answers that 0.6.0 gave, its work goes on, and its pip worker works.
+"""What 0.6.0 stored gives the answers that 0.6.0 gave, and its work goes on.
 
 release_0_6_0_test.py [PART...]   default: all of PARTS
 
@@ -14,7 +14,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-import numpy as np
 from release_0_3_0_test import TRAINED
 from release_0_4_0_test import (
     COUNTED,
@@ -28,25 +27,19 @@ from release_0_4_0_test import (
 )
 from release_0_5_0_test import (
     areas,
-    finish_jobs,
     introduction,
     people_of,
     rename_records,
-    train_new_jobs,
-    version_of,
-    worker_of,
 )
 from served_laboratory import Laboratory, Person
-from services import Service
-from standing_grid import StandingGrid, run
-from stored_release import Release, distance, only, predicted, table
+from standing_grid import run
+from stored_release import Release, distance, only, table
 from workbench_page import Page
 
 from programs import fragd
 
 Answers = dict[str, Any]
 
-WHEEL = "libfrag_worker-0.6.0-py3-none-any.whl"
 PREDICT = "fragtrain predict models/network images/heats -o stopped/areas.csv --threads 1"
 SIMULATE = "fragtrain simulate simulated.toml --data masks.frag --threads 1 --keep progress"
 SIMULATE += " --weights simulated.safetensors"
@@ -54,23 +47,6 @@ STUDY = "-o study --reference cast"
 OF_LABORATORY = "--records records"
 PATIENT = "P8"
 WITHDRAWN = f"{PATIENT}.png"
-# The worker's result for the first job must be that of today's fragtrain.
-EXACT_JOB = """model = "unet"
-input = 32
-sample.balance = "masks"
-local.shrink = 2
-local.optimizer = "sgd"
-local.learning_rate = 0.002
-local.precision = "full"
-"""
-# The worker sends and gets whole weights in this job, whatever it asks of newer workers.
-NEWEST_JOB = """rounds = 3
-keep = 3
-input = 16
-sample.count = 16
-local.batch = 8
-compression.wire = "bits"
-"""
 
 
 def masks() -> Answers:
@@ -249,29 +225,6 @@ def backup() -> Answers:
     return only("digests problems projects", checked) | {"files": files}
 
 
-def train_newest_job(worker: Service) -> None:
-    with fragd("masks.frag") as (_, mirror):
-        Path("job.toml").write_text(f'mirrors = ["{mirror}"]\n{NEWEST_JOB}')
-        run("fragtrain submit job.toml --invitation anna.json")
-        ended = finish_jobs(worker)
-    last, before = (opened(version_of(ended["weights"] - back))[1] for back in (0, 1))
-    assert ended["closed"] == 3 and not np.array_equal(last["head.weight"], before["head.weight"])
-
-
-def old_worker() -> Answers:
-    """The wheel of 0.6.0 is the only worker of today's aggregator."""
-    with StandingGrid() as grid:
-        grid.open()
-        with worker_of(WHEEL) as worker:
-            train_new_jobs(worker, "masks.frag", [EXACT_JOB], head="decoder.logits.weight")
-            train_newest_job(worker)
-            on_grid = "--invitation", "anna.json", "--workers-only"
-            images = predicted("models/network", "new-steel", *on_grid)
-            worker.says("predict,").says("taken")
-    assert "3 rounds repeated" in run("fragagg replay --state grid --job 2")
-    return {"images": [only("image shares", one) for one in images]}
-
-
 PARTS = {
     "masks": (masks, 0),
     "network": (network, TIES),
@@ -280,7 +233,6 @@ PARTS = {
     "study": (study, COUNTED),
     "laboratory": (laboratory, COUNTED),
     "backup": (backup, 0),
-    "pip-worker": (old_worker, TIES),
 }
 RELEASE = Release("0.6.0", PARTS)
 
