@@ -6,6 +6,8 @@ frag_script_test("the versions and the withdrawal of 0.4.0 hold"
   SCRIPT release_0_4_0_test.py ARGS versions withdrawal)
 frag_script_test("the record of withdrawals of 0.5.0 holds"
   SCRIPT release_0_5_0_test.py ARGS withdrawals)
+frag_script_test("the datasets and the table of 0.7.0 open, and an update moves no image"
+  SCRIPT release_0_7_0_test.py ARGS updates table)
 if(FRAG_TRAINER)
   frag_test(compatibility NAME compatibility_training ONLY training_test
     USES server/aggregator trainer/grid CI training_test)
@@ -31,7 +33,13 @@ if(FRAG_TRAINER)
     SCRIPT release_0_6_0_test.py ARGS masks network prediction simulation study)
   frag_script_test("the laboratory of 0.6.0 goes on, also from its backup"
     SCRIPT release_0_6_0_test.py ARGS laboratory backup)
+  frag_script_test("what 0.7.0 stored gives its answers, and its job finishes" PRELOADED
+    SCRIPT release_0_7_0_test.py ARGS model study job)
+  frag_script_test("the projects of 0.7.0 go on" PRELOADED
+    SCRIPT release_0_7_0_test.py ARGS plate windows-1252)
   if(FRAG_PYTHON_PACKAGE)
+    frag_script_test("Python reads the objects that 0.7.0 cut"
+      SCRIPT release_0_7_0_test.py ARGS objects)
     frag_script_test("outputs.md has every key that a command prints" PRELOADED
       SCRIPT outputs/outputs_test.py)
     set_tests_properties("script: outputs.md has every key that a command prints"
