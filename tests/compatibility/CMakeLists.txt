@@ -44,5 +44,7 @@ if(FRAG_TRAINER)
       SCRIPT outputs/outputs_test.py)
     set_tests_properties("script: outputs.md has every key that a command prints"
       PROPERTIES COST 200)
+    frag_script_test("the manual of 0.7.0 still works" TIER release PRELOADED SCRIPT manual_test.py)
+    set_tests_properties("script: the manual of 0.7.0 still works" PROPERTIES COST 300 TIMEOUT 3600)
   endif()
 endif()
