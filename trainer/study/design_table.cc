@@ -127,7 +127,8 @@ void DesignTable::take(const CsvRow& row) {
   made.class_name = "any";
   made.line = row.line;
   for (const std::string& cell : row.fields) made.others.push_back(cell_of_design(cell));
-  for (const std::size_t i : columns_named(header_, kNotUsed)) made.not_used = made.others[i];
+  for (const std::size_t i : columns_named(header_, kNotUsed))
+    made.not_used = reason_in_cell(row.fields[i]);
   for (const char* titles : {"page", "x+y+w+h"}) {  // as in the names of sources
     std::vector<std::string> cells;
     for (const std::size_t i : columns_named(header_, titles)) cells.push_back(made.others[i]);

@@ -83,6 +83,7 @@ class TableReader {
 
   // These need the header.
   bool has_groups() const { return columns_->index_of(ColumnRole::group).has_value(); }
+  bool spells_paths() const { return !columns_->parts_of(ColumnRole::path).empty(); }
   std::string guessed_group() const {
     const auto at = columns_->index_of(ColumnRole::group);
     return at && columns_->is_guessed(ColumnRole::group) ? header_[*at] : "";
@@ -158,7 +159,7 @@ class TableReader {
       return is_missing_value(written) ? "" : written;
     };
     label.group = exact_name(text(row, ColumnRole::group));
-    label.not_used = exact_name(cell(kNotUsed));
+    label.not_used = reason_in_cell(cell(kNotUsed));
     label.region = path("region");
     if (of_labels_ != "class") label.labels = path(of_labels_.empty() ? "mask" : of_labels_);
     if (of_labels_.empty() && label.labels.empty()) label.labels = path("annotations");
@@ -240,8 +241,13 @@ class TableReader {
     label.split = split_named(value(row, ColumnRole::split)).value_or("");
   }
 
-  const std::string& text(const CsvRow& row, ColumnRole role) const {
-    return columns_->cell(row, role);
+  std::string text(const CsvRow& row, ColumnRole role) const {
+    if (columns_->parts_of(role).empty()) return columns_->cell(row, role);
+    std::vector<std::string> parts;
+    for (const std::size_t i : columns_->parts_of(role))
+      parts.push_back(name_in_cell(row.fields[i]));
+    std::erase_if(parts, is_missing_value);
+    return join(parts, "_");
   }
 
   // Empty for NA and the like.
@@ -256,7 +262,7 @@ class TableReader {
 
   // What labels.classes lists is a class in that spelling, even NA and 1.0.
   std::string class_of(const CsvRow& row) const {
-    const std::string& cell = text(row, ColumnRole::class_name);
+    const std::string cell = text(row, ColumnRole::class_name);
     const std::string name = name_of_cell(cell);
     for (const std::string& spelling : {normal_form(cell), name}) {
       if (const auto listed = listed_.find(spelling); listed != listed_.end())
@@ -267,11 +273,12 @@ class TableReader {
   }
 
   void take_group(const CsvRow& row, LabelRow& label) const {
-    label.group = name_of_cell(text(row, ColumnRole::group));
+    label.group = name_of_cell(columns_->cell(row, ColumnRole::group));
     label.says_no_group = !literal_ && !label.group.empty() && is_missing_value(label.group);
     if (label.says_no_group) label.group.clear();
-    if (columns_->further_groups().empty()) return;
-    for (const std::size_t i : columns_->further_groups()) {
+    const std::span parts = columns_->parts_of(ColumnRole::group);
+    if (parts.empty()) return;
+    for (const std::size_t i : parts.subspan(1)) {
       const std::string part = name_of_cell(row.fields[i]);
       label.group += "/" + (is_missing_value(part) ? "" : part);
     }
@@ -280,7 +287,7 @@ class TableReader {
   }
 
   void take_path(const CsvRow& row, LabelRow& label) const {
-    const std::string& cell = text(row, ColumnRole::path);
+    const std::string cell = text(row, ColumnRole::path);
     if (cell.empty()) fail("the path is empty");
     if (has_control(cell)) fail("the path has a control character");
     set_path(label, cell);
@@ -511,9 +518,12 @@ LabelTable parse_label_table(std::string_view bytes, const std::string& name, co
   table.guessed_group = reader.guessed_group();
   std::vector<std::string> on_groups = {reader.group_note()};
   const bool gives_groups = reader.has_groups() && !context.has_group_rule;
-  if ((context.decoder >= Decoder::v3 || reader.is_exact()) && shape.specimens.empty())
+  if (reader.spells_paths()) {
+    notes.emplace_back(find_spelled_paths(table.rows, name, context.files, context.is_image));
+  } else if ((context.decoder >= Decoder::v3 || reader.is_exact()) && shape.specimens.empty()) {
     notes.emplace_back(
         complete_paths(table.rows, name, rule.file, context.files, context.is_image));
+  }
   if (context.decoder >= Decoder::v3 && !reader.is_exact()) {
     if (gives_groups) on_groups.push_back(repeat_groups_downwards(table.rows));
     if (!names_a_file(table.rows, context.files))

@@ -65,6 +65,12 @@ std::string exact_name(std::string_view cell) {
   return is_missing_value(name) ? "" : name;
 }
 
+std::string reason_in_cell(std::string_view cell) {
+  static const RE2 kNo(R"((?i)false|falsch|faux|falso|f|no|nein|non|n|none|nil|0|[-\x{2013}]+)");
+  const std::string reason = exact_name(cell);
+  return RE2::FullMatch(reason, kNo) ? "" : reason;
+}
+
 bool is_image_name(std::string_view cell) {
   return looks_like_image(std::string(cell)) || vendor_format_of(cell) != nullptr;
 }

@@ -31,6 +31,9 @@ std::string marked_as_text(const std::string& name);
 // The inverse, for a cell that may have been edited. Empty for a missing value.
 std::string exact_name(std::string_view cell);
 
+// The same for a cell that says why an image is not used. Empty also for FALSE, no, 0 and the like.
+std::string reason_in_cell(std::string_view cell);
+
 // Whether the cell ends in the extension of an image.
 bool is_image_name(std::string_view cell);
 

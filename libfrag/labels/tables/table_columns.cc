@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <ranges>
 
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
@@ -75,8 +76,14 @@ TableColumns::TableColumns(std::span<const std::string> header, const ColumnSear
       if (search.named.contains(kColumnRoles.at(role)) == named) find(role, search);
     }
   }
-  const auto groups = search.named.find("group");
-  if (groups != search.named.end() && !index_of(ColumnRole::group)) take_groups(groups->second);
+  for (const ColumnRole role : {ColumnRole::path, ColumnRole::class_name, ColumnRole::group})
+    take_parts(role, search);
+  // The page or place in a file's name is that from which the file was cut.
+  for (auto role = static_cast<std::size_t>(ColumnRole::page); role < at_.size(); ++role) {
+    if (!search.named.contains(kColumnRoles.at(role)) &&
+        std::ranges::contains(parts_of(ColumnRole::path), at_.at(role)))
+      at_.at(role).reset();
+  }
   for (std::size_t role = 0; role < at_.size(); ++role) {
     if (at_.at(role)) rating_ += guessed_.at(role) ? 1 : 2;
     const auto named = search.named.find(kColumnRoles.at(role));
@@ -116,11 +123,14 @@ void TableColumns::find(std::size_t role, const ColumnSearch& search) {
 }
 
 // They may have other roles too: the animals of each class may be numbered from 1.
-void TableColumns::take_groups(const std::string& titles) {
-  const std::vector<std::size_t> found = columns_named(titles_, titles);
+void TableColumns::take_parts(ColumnRole role, const ColumnSearch& search) {
+  const auto at = static_cast<std::size_t>(role);
+  const auto named = search.named.find(kColumnRoles.at(at));
+  if (named == search.named.end() || index_of(role)) return;
+  std::vector<std::size_t> found = columns_named(titles_, named->second);
   if (found.size() < 2) return;
-  further_groups_.assign(found.begin() + 1, found.end());
-  at_.at(static_cast<std::size_t>(ColumnRole::group)) = found.front();
+  at_.at(at) = found.front();
+  parts_.at(at) = std::move(found);
 }
 
 void TableColumns::require(ColumnRole role, const ColumnSearch& search) {
@@ -151,7 +161,8 @@ void TableColumns::require_results(const CsvRow& row, const std::string& name) c
 }
 
 bool TableColumns::is_used(std::size_t index) const {
-  return std::ranges::contains(at_, index) || std::ranges::contains(further_groups_, index) ||
+  return std::ranges::contains(at_, index) ||
+         std::ranges::contains(parts_ | std::views::join, index) ||
          std::ranges::contains(not_groups_, titles_[index]);
 }
 

@@ -42,8 +42,10 @@ class TableColumns {
   }
   // Empty if no column has this role.
   const std::string& cell(const CsvRow& row, ColumnRole role) const;
-  // Those after the first, if the group is named as in "site+patient".
-  const std::vector<std::size_t>& further_groups() const { return further_groups_; }
+  // All columns of a path, class or group that is named as in "site+patient"; else none.
+  const std::vector<std::size_t>& parts_of(ColumnRole role) const {
+    return parts_.at(static_cast<std::size_t>(role));
+  }
   // Errc::bad_input with `name` if a column with a role has kFormulaWithoutResult in this row.
   void require_results(const CsvRow& row, const std::string& name) const;
   // Whether the column was found under another name than its role's, without being asked for.
@@ -54,7 +56,7 @@ class TableColumns {
  private:
   void take(std::size_t role, const std::string& title, bool exact);
   void find(std::size_t role, const ColumnSearch& search);
-  void take_groups(const std::string& titles);
+  void take_parts(ColumnRole role, const ColumnSearch& search);
   void require(ColumnRole role, const ColumnSearch& search);
 
   std::vector<std::string> titles_;
@@ -62,7 +64,7 @@ class TableColumns {
   std::vector<std::string> keys_;  // of the titles, for comparing
   std::array<std::optional<std::size_t>, kColumnRoles.size()> at_{};
   std::array<bool, kColumnRoles.size()> guessed_{};
-  std::vector<std::size_t> further_groups_;
+  std::array<std::vector<std::size_t>, kColumnRoles.size()> parts_{};
   int rating_ = 0;
   std::string problem_;
 };

@@ -265,4 +265,45 @@ std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
   return paths.note();
 }
 
+std::string spelling_of(const std::string& name) {
+  const std::string text =
+      without_case(tidy_cell(is_image_name(name) ? without_image_extension(name) : name));
+  std::string spelling;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (g_ascii_isdigit(text[at])) {
+      const std::size_t end = std::min(text.find_first_not_of("0123456789", at), text.size());
+      at = std::min(text.find_first_not_of('0', at), end - 1);
+      spelling += text.substr(at, end - at) + '.';
+      at = end - 1;
+    } else if (g_ascii_isalpha(text[at]) || static_cast<unsigned char>(text[at]) >= 0x80) {
+      spelling += text[at];
+    }
+  }
+  return spelling;
+}
+
+void add_spellings(const std::string& image, SpelledImages& all) {
+  for (const std::string& end : ends_of_path(image)) {
+    std::vector<std::string_view>& images = all[spelling_of(end)];
+    if (images.empty() || images.back() != image) images.emplace_back(image);
+  }
+}
+
+std::string find_spelled_paths(std::vector<LabelRow>& rows, const std::string& name,
+                               std::span<const std::string> files,
+                               const std::function<bool(const std::string&)>& is_image) {
+  SpelledImages images;
+  for (const std::string& file : files) {
+    if (is_utf8(file) && is_image(file)) add_spellings(file, images);
+  }
+  std::vector<LabelRow*> open;
+  for (LabelRow& row : rows) {
+    if (!row.path.empty()) open.push_back(&row);
+  }
+  PathCompleter paths(std::move(open), name, Namesakes::unclear);
+  paths.search(
+      [&](const LabelRow& row) { return LooseNames::Found(images[spelling_of(row.path)]); });
+  return paths.note();
+}
+
 }  // namespace frag

@@ -5,8 +5,10 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "libfrag/labels/tables/label_row.h"
@@ -37,5 +39,17 @@ std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
                            const std::string& table, std::span<const std::string> files,
                            const std::function<bool(const std::string&)>& is_image,
                            Namesakes namesakes = Namesakes::unclear);
+
+// A name without its extension, gaps, letter case and leading zeros: "ab20.x1." for
+// "A_b-20x_01.png". That of joined cells is the sum of theirs.
+std::string spelling_of(const std::string& name);
+// Images by the spelling of each end of their paths. Their names must outlive it.
+using SpelledImages = std::map<std::string, std::vector<std::string_view>>;
+void add_spellings(const std::string& image, SpelledImages& all);
+
+// As complete_paths(), for paths that several columns spell together.
+std::string find_spelled_paths(std::vector<LabelRow>& rows, const std::string& name,
+                               std::span<const std::string> files,
+                               const std::function<bool(const std::string&)>& is_image);
 
 }  // namespace frag

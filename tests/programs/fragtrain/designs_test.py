@@ -204,7 +204,7 @@ def check_pages():
     masks = [Image.open(f"steel/masks/{i}.png") for i in range(3)]
     pages[0].save("stacks/s.tif", save_all=True, append_images=pages[1:])
     masks[0].save("roi.tif", save_all=True, append_images=masks[1:])
-    rows = (f"s.tif,{i},../roi.tif,m,{'blurred' * (i == 0)}\n" for i in range(3))
+    rows = (f"s.tif,{i},../roi.tif,m,{why}\n" for i, why in enumerate(("blurred", "FALSE", 0)))
     Path("t.csv").write_text("path,page,region,specimen,not_used_because\n" + "".join(rows))
     options = "stacks", "--result", "of-pages", "--region", "roi.tif"
     program("fragtrain", "predict", MODEL, *options, "-o", "pages.csv")

@@ -429,3 +429,24 @@ TEST_CASE("label table: in a table of images, no column or cell is guessed") {
   CHECK(table.rows[1].group.empty());
   CHECK(table.unlabelled.at(0).not_used == "blurred");
 }
+
+TEST_CASE("label table: FALSE, no and 0 are no reasons to leave an image out") {
+  const std::string cell =
+      GENERATE("FALSE", "false", "No", " no ", "0", "0.0", "-", "N/A", "FALSCH");
+  const LabelTable table = parse_label_table(
+      "path,class,not_used_because\na,x," + cell + "\nb,x,no tissue\nc,x,TRUE\n", "l.csv");
+  CHECK(table.rows.size() == 1);
+  CHECK(table.unlabelled.size() == 2);
+}
+
+TEST_CASE("label table: several columns may spell a path or a class") {
+  const std::vector<std::string> files{"in/A-b-20x-01.png", "in/a_b_20x_11.png",
+                                       "in/n/20X_1.ome.tif"};
+  LabelRule rule;
+  rule.columns = {{"path", "kind+grade+power+x"}, {"class", "kind+grade"}};
+  const LabelTable table = parse_label_table(
+      "x,kind,grade,power,patient\n1,a,b,20x,p\n11.0,a,b,20x,q\n1,n,NA,20x,r\n2,n,,20x,r\n",
+      "l.csv", rule, {.files = files});
+  CHECK(summary_of(table) ==
+        "in/A-b-20x-01.png a_b p|in/a_b_20x_11.png a_b q|in/n/20X_1.ome.tif n r|n_20x_2 n r");
+}
