@@ -29,6 +29,19 @@ bool names_setting(std::string_view value) {
          split_named(value).has_value();
 }
 
+// The paths with a slash for each character of a magnification; none if no path has one.
+std::vector<std::string> without_magnifications(const std::vector<std::string>& names) {
+  static const RE2 kPower(
+      R"((?i)(?:^|[^\d])(\d+(?:\.\d+)?k?x|x(?:4|5|10|20|40|50|60|63|100|200|400|1000))[^a-z\d])");
+  std::vector<std::string> rests = names;
+  for (std::string& name : rests) {
+    re2::StringPiece power;
+    while (RE2::PartialMatch(name, kPower, &power))
+      std::fill_n(name.begin() + (power.data() - name.data()), power.size(), '/');
+  }
+  return rests == names ? std::vector<std::string>() : rests;
+}
+
 // Whether these are the parts of a split. One for training makes all others parts too, whatever
 // they are called, unless it has a number, which may be that of a specimen.
 bool name_parts_of_split(const Texts& values) {
@@ -68,7 +81,9 @@ Partition classes_within_splits(const NamedSources& sources) {
 class CandidateList {
  public:
   explicit CandidateList(const NamedSources& sources)
-      : sources_(sources), of_splits_(classes_within_splits(sources)) {}
+      : sources_(sources),
+        of_splits_(classes_within_splits(sources)),
+        rests_(without_magnifications(sources.names)) {}
 
   std::vector<GroupCandidate> all() && {
     for (const auto& [title, cells] : sources_.columns) add_column(title, cells);
@@ -98,11 +113,36 @@ class CandidateList {
 
   void add_part(NamePlace place, Texts values) {
     if (place != NamePlace::folders) forget_mere_prefixes(values);
+    const bool is_setting = forget_magnifications(values);
     GroupCandidate* added = add(values);
     if (added == nullptr) return;
+    if (is_setting) added->is_setting = true;
     const std::uint32_t example = pairs_of(added->groups).front().first;
     added->origin = (place == NamePlace::folders ? "folders like " : "parts of names like ") +
                     in_quotes(values[example]) + " in " + sources_.names[example];
+  }
+
+  // If the names of some classes have fewer parts, one place may be a magnification only in the
+  // others, which then lose their values. True if it is one in all classes; they keep them then.
+  bool forget_magnifications(Texts& values) const {
+    if (rests_.empty()) return false;
+    const Partition& classes = sources_.classes;
+    std::vector<std::string> rests(values.size());
+    std::vector<bool> says_more(values.size());  // by class
+    for (std::size_t i = 0; i < values.size(); ++i) {
+      if (!values[i].empty())
+        rests[i] = rests_[i].substr(values[i].data() - sources_.names[i].data(), values[i].size());
+      const bool has_power = rests[i] != values[i];
+      std::erase(rests[i], '/');
+      if (!has_power || rests[i] != rests[classes[i]]) says_more[classes[i]] = true;
+    }
+    bool has_others = false;
+    for (std::size_t i = 0; i < values.size(); ++i)
+      has_others = has_others || (says_more[classes[i]] && !values[i].empty());
+    for (std::size_t i = 0; i < values.size() && has_others; ++i) {
+      if (!says_more[classes[i]]) values[i] = {};
+    }
+    return !has_others;
   }
 
   // "IMG" in all names of a class is no specimen. "P7" is one, if other classes have P1 to P6.
@@ -124,9 +164,11 @@ class CandidateList {
 
   // Null if these values tell nothing new.
   GroupCandidate* add(const Texts& values) {
-    Partition groups = partition_by(values.size(), [&](std::uint32_t i) {
-      return std::pair(values[i], values[i].empty() ? i : 0);
-    });
+    Partition groups = partition_of(values);
+    for (std::uint32_t i = 0; i < values.size(); ++i) {
+      if (values[i].empty()) groups[i] = i;
+    }
+    if (count_parts(groups) == values.size()) return nullptr;
     Partition in_classes = intersected(groups, sources_.classes);
     if (count_parts(in_classes) == values.size() || in_classes == sources_.classes) return nullptr;
     const auto [known, is_new] = known_.emplace(std::move(in_classes), found_.size());
@@ -154,6 +196,7 @@ class CandidateList {
 
   const NamedSources& sources_;
   const Partition of_splits_;
+  const std::vector<std::string> rests_;    // see without_magnifications()
   std::map<Partition, std::size_t> known_;  // places in found_, by their groups within classes
   std::vector<GroupCandidate> found_;
 };

@@ -4,8 +4,10 @@
 #include <re2/re2.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
+#include "libfrag/base/random.h"
 #include "libfrag/base/stop.h"
 
 namespace frag {
@@ -37,7 +39,7 @@ Texts words_in(std::string_view text, const KindOf& kind_of) {
 Texts with_whole_ids(std::string_view text, Texts words) {
   static const RE2 id(R"((?i)([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{32,}))");
   re2::StringPiece found;
-  if (!RE2::PartialMatch({text.data(), text.size()}, id, &found)) return words;
+  if (text.size() < 32 || !RE2::PartialMatch({text.data(), text.size()}, id, &found)) return words;
   const auto starts_before = [](const char* place) {
     return [place](std::string_view word) { return word.data() < place; };
   };
@@ -58,18 +60,23 @@ std::string_view stretch_of(const Texts& words, std::ptrdiff_t first, std::ptrdi
 }
 
 // Up to three words in a row, and all words before or after a place. Names differ in length, so
-// places are counted from both ends.
+// places are counted from both ends. `seen` has a hash of the places of each visited part.
 void visit_stretches(const std::vector<std::string>& names, const std::vector<Texts>& words,
-                     NamePlace place, const NamePartVisitor& visit) {
+                     NamePlace place, std::set<std::uint64_t>& seen, const NamePartVisitor& visit) {
   const auto take = [&](int first, int last) {
     throw_if_stopped();
     Texts values;
+    values.reserve(words.size());
+    std::uint64_t hash = 0;
     for (std::size_t i = 0; i < words.size(); ++i) {
       std::string_view& value = values.emplace_back(stretch_of(words[i], first, last));
-      if (place == NamePlace::name_in_folder && !value.empty())
+      if (value.empty()) continue;
+      if (place == NamePlace::name_in_folder)
         value = {names[i].data(), value.data() + value.size()};
+      const auto start = static_cast<std::uint64_t>(value.data() - names[i].data());
+      hash = mix64(hash + (i << 32U | start << 16U | value.size()));
     }
-    visit(place, std::move(values));
+    if (seen.insert(hash).second) visit(place, std::move(values));
   };
   int most = 0;
   for (const Texts& some : words) most = std::max(most, static_cast<int>(some.size()));
@@ -98,10 +105,11 @@ void for_each_name_part(const std::vector<std::string>& names, const NamePartVis
         with_whole_ids(stem, words_in(stem, [](char c) { return kind_of_character(c) != 0; })));
     runs.push_back(with_whole_ids(stem, words_in(stem, kind_of_character)));
   }
-  visit_stretches(names, folders, NamePlace::folders, visit);
+  std::set<std::uint64_t> seen;
+  visit_stretches(names, folders, NamePlace::folders, seen, visit);
   for (const NamePlace place : {NamePlace::name, NamePlace::name_in_folder}) {
-    visit_stretches(names, words, place, visit);
-    visit_stretches(names, runs, place, visit);
+    visit_stretches(names, words, place, seen, visit);
+    visit_stretches(names, runs, place, seen, visit);
   }
 }
 

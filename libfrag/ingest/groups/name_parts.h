@@ -16,7 +16,7 @@ enum class NamePlace { folders, name, name_in_folder };
 // Gets the same part of each name, which is empty if a name is too short.
 using NamePartVisitor = std::function<void(NamePlace, std::vector<std::string_view>)>;
 
-// The plainest parts come first. Errc::interrupted after a stop signal.
+// The plainest parts come first, and none comes twice. Errc::interrupted after a stop signal.
 void for_each_name_part(const std::vector<std::string>& names, const NamePartVisitor& visit);
 
 // "a9" for "P-17".

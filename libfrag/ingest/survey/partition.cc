@@ -6,7 +6,9 @@
 namespace frag {
 
 std::size_t count_parts(const Partition& parts) {
-  return parts.size() - pairs_of(parts).size();
+  std::size_t count = 0;
+  for (std::uint32_t i = 0; i < parts.size(); ++i) count += parts[i] == i ? 1 : 0;
+  return count;
 }
 
 std::vector<SourcePair> pairs_of(const Partition& parts) {
@@ -18,7 +20,8 @@ std::vector<SourcePair> pairs_of(const Partition& parts) {
 }
 
 Partition intersected(const Partition& one, const Partition& other) {
-  return partition_by(one.size(), [&](std::uint32_t i) { return std::pair(one[i], other[i]); });
+  return partition_by(one.size(),
+                      [&](std::uint32_t i) { return std::uint64_t{one[i]} << 32U | other[i]; });
 }
 
 Partition united(const Partition& one, const Partition& other) {

@@ -4,7 +4,10 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <type_traits>
+#include <unordered_map>
 #include <vector>
 
 #include "libfrag/dataset/split/united_groups.h"
@@ -17,10 +20,13 @@ using Partition = std::vector<std::uint32_t>;
 // Sources with equal key_of(source) are one part.
 template <class KeyOf>
 Partition partition_by(std::size_t sources, const KeyOf& key_of) {
-  std::map<decltype(key_of(0U)), std::uint32_t> first_of;
+  using Key = decltype(key_of(0U));
+  std::conditional_t<std::is_default_constructible_v<std::hash<Key>>,
+                     std::unordered_map<Key, std::uint32_t>, std::map<Key, std::uint32_t>>
+      first_of;
   Partition parts(sources);
   for (std::uint32_t i = 0; i < sources; ++i)
-    parts[i] = first_of.emplace(key_of(i), i).first->second;
+    parts[i] = first_of.try_emplace(key_of(i), i).first->second;
   return parts;
 }
 

@@ -3,6 +3,7 @@
 
 #include <catch2/catch.hpp>
 
+#include "libfrag/ingest/groups/name_parts.h"
 #include "tests/libfrag/similarity/drawn_appearance.h"
 
 using namespace frag;
@@ -130,6 +131,27 @@ TEST_CASE("a word in all names of a class is a specimen only if it looks like th
   };
   CHECK(parts_with("p3") == Partition{0, 0, 2, 3, 3});
   CHECK(parts_with("IMG") == Partition{0, 0, 2, 3, 4});
+}
+
+TEST_CASE("a magnification is no specimen, even if the names of one class have fewer parts") {
+  const std::uint32_t powers_of_last = GENERATE(1U, 2U), count = 96;
+  NamedSources sources{{}, partition_by(count, [](std::uint32_t i) { return i / 24; })};
+  for (std::uint32_t i = 0; i < count; ++i) {
+    const std::string kind = std::array{"aca_bd", "aca_md", "scc_bd", "nor"}.at(i / 24);
+    const bool is_low = i % (kind == "nor" ? powers_of_last : 2) == 0;
+    sources.names.push_back(kind + "/" + kind + (is_low ? "_20x_" : "_40x_") +
+                            std::to_string(i / powers_of_last) + ".png");
+  }
+  for (const GroupCandidate& one : group_candidates(sources)) {
+    INFO(one.origin);
+    CHECK((one.is_setting || count_parts(one.groups) >= count / 2));
+  }
+}
+
+TEST_CASE("no part of the names is visited twice") {
+  int parts = 0;
+  for_each_name_part({"cat/00017.png", "dog/00018.png"}, [&](NamePlace, const auto&) { ++parts; });
+  CHECK(parts == 3);
 }
 
 TEST_CASE("the parts of a split are no specimens, with any classes") {
