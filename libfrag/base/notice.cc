@@ -22,24 +22,26 @@ Notice::Notice(std::string its_kind, std::string its_statement, Remedy its_remed
       figures(std::move(its_figures)) {}
 
 std::string Notice::text() const {
-  const auto options = [](const std::vector<Remedy::Setting>& settings, const char* between) {
-    std::vector<std::string> words;
-    words.reserve(settings.size());
-    for (const auto& [option, value] : settings) words.push_back(spelled("--" + option, value));
-    return join(words, between);
-  };
+  std::vector<std::string> options;
+  options.reserve(remedy.settings.size());
+  for (const auto& [option, value] : remedy.settings)
+    options.push_back(spelled("--" + option, value));
   std::string text = statement, advice = remedy.words;
   if (const std::size_t at = advice.find("{}"); at != std::string::npos)
-    advice.replace(at, 2, options(remedy.settings, " or "));
+    advice.replace(at, 2, join(options, " or "));
   if (!advice.empty()) text += "; " + advice;
   for (std::size_t number = 0; const Answer& answer : answers) {
     text += "\n  " + std::to_string(++number) + ". " + answer.text + ":\n    " + command;
-    if (command.empty()) {
-      text += options(answer.settings, " ");
-      continue;
+    for (const auto& [option, value] : answer.settings) {
+      if (!text.ends_with(' ')) text += ' ';
+      // Unlike in a remedy, an empty value is one to give.
+      const std::string keyword = command.empty() ? spelled("--" + option) : "-";
+      if (keyword.starts_with('-')) {
+        text += "--" + option + " " + shell_word(value);
+      } else {
+        text += value.empty() ? keyword + "=\"\"" : spelled("--" + option, value);
+      }
     }
-    for (const auto& [option, value] : answer.settings)
-      text += " --" + option + " " + shell_word(value);
   }
   return text;
 }
