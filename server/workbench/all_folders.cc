@@ -99,9 +99,7 @@ void learn_from_all_folders(Project& project) {
   const Surveyed surveyed(images, before);
   Settings after = before;
   after.folder = ".";
-  // Only the survey keeps a test folder out of the training, so such a layout is left to it.
   if (before.own.empty() && surveyed.survey.problem.empty() &&
-      surveyed.survey.learned_splits.empty() &&
       (before.keys.contains("labels") ||
        !list_images(images, surveyed.settings).at("images").empty()))
     after.keys["labels"] =

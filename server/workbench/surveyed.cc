@@ -29,29 +29,38 @@ void leave_choice_of_labels(const std::filesystem::path& images, const AskedReci
     for (const Proposal& one : other.proposals) reading.more.emplace_back(one.key, one.value);
   }
   survey.readings = std::move(other.readings);
+  std::erase_if(survey.readings, [](const Proposal& one) {  // asked once the labels are chosen
+    return one.key == "group" || one.key == "split" || one.key == "exclude" ||
+           one.key == "expression";
+  });
   if (!other.leaves_folders) return;
   std::erase_if(survey.proposals, [](const Proposal& one) { return one.key == "labels"; });
   survey.problem = (labels != other.proposals.end() ? labels->evidence : other.problem) +
                    "; choose where the classes come from";
 }
 
-// As the keys of a recipe that they set.
-Json recipe_of_keys(const std::vector<KeyText>& keys) {
-  const Json all = to_json(with_keys({}, keys));
+// As the keys of a recipe that they set over `present`.
+Json recipe_of_keys(const std::vector<KeyText>& keys, const Recipe& present = {}) {
+  const Json all = to_json(with_keys(present, keys));
   Json some = Json::object();
   for (const auto& [key, text] : keys) {
-    if (all.contains(key)) some[key] = all[key];
+    const std::string name = std::ranges::contains(kLabelOptions, key) ? "labels" : key;
+    if (all.contains(name)) some[name] = all[name];
   }
   if (some.contains("channel_files")) some["channels"] = all["channels"];
   return some;
 }
 
-Json answers_json(const std::vector<Proposal>& readings) {
+Json answers_json(const std::vector<Proposal>& readings, const Recipe& present) {
   Json answers = Json::array();
   for (const Proposal& reading : readings) {
     std::vector<KeyText> keys = reading.more;
     keys.emplace_back(reading.key, reading.value);
-    answers.push_back({{"text", reading.evidence}, {"recipe", recipe_of_keys(keys)}});
+    // A training makes its own test, so it needs no split of `frag cut`.
+    std::ranges::replace(keys, KeyText("split", Recipe().split), KeyText("split", "train"));
+    const bool has_labels = std::ranges::contains(keys, "labels", &KeyText::first);
+    answers.push_back({{"text", reading.evidence},
+                       {"recipe", recipe_of_keys(keys, has_labels ? Recipe() : present)}});
   }
   return answers;
 }
@@ -155,14 +164,13 @@ Surveyed::Surveyed(const std::filesystem::path& images, Settings chosen)
   if (!settings.own.empty()) return;
   const AskedRecipe asked = AskedRecipe::of_toml(keys_to_toml(settings.keys));
   try {
-    survey = survey_folder(images, asked, {.labels = {.most_masks = 1}});
+    survey = survey_folder(
+        images, asked, {.labels = {.most_masks = 1}, .unused = UnusedScope{.takes_table = false}});
     leave_choice_of_labels(images, asked, survey);
   } catch (const Error&) {
     return;  // the scan says what is wrong
   }
-  const Json all = to_json(asked.with(survey.keys()).provisional());
-  for (const Proposal& proposal : survey.proposals)
-    settings.keys[proposal.key] = all.at(proposal.key);
+  settings.keys.update(recipe_of_keys(survey.keys(), asked.provisional()));
 }
 
 std::vector<std::string> Surveyed::about_pixels(const std::filesystem::path& images) const {
@@ -191,13 +199,19 @@ ImageCells Surveyed::table(const std::filesystem::path& images) const {
 }
 
 void Surveyed::explain(const std::filesystem::path& images, Json& list) const {
-  NameQuestion question{"Where are the classes?", survey.readings};
+  const bool asks_for_labels = std::ranges::all_of(survey.readings, [](const Proposal& one) {
+    return one.key != "group" && one.key != "split";
+  });
+  NameQuestion question{
+      asks_for_labels ? "Where are the classes?" : "Which images belong together?",
+      survey.readings};
   if (question.readings.empty() && list["images"].empty() && !settings.keys.contains("labels")) {
     std::vector<std::string> names;
     for (const Json& one : list["left_out"]) names.push_back(one["name"]);
     question = ask_about_names(names);
   }
-  list["question"] = {{"text", question.text}, {"answers", answers_json(question.readings)}};
+  list["question"] = {{"text", question.text},
+                      {"answers", answers_json(question.readings, settings.recipe())}};
   for (Json& one : list["tables"]) {
     if (std::ranges::count(one["columns"].get<std::vector<std::string>>(), kNotUsed) == 0) continue;
     try {
@@ -206,17 +220,14 @@ void Surveyed::explain(const std::filesystem::path& images, Json& list) const {
       list["notes"].push_back(error.what());
     }
   }
-  Json proposed = Json::object();
+  Json proposed = recipe_of_keys(survey.keys(), settings.recipe());
   for (const Proposal& proposal : survey.proposals) {
-    proposed[proposal.key] = settings.keys.at(proposal.key);
     list["notes"].push_back(proposal.evidence +
                             (proposal.key == "exclude" ? "; they are left out" : ""));
   }
   for (const std::string& note : survey.notes) list["notes"].push_back(note);
-  if (!survey.learned_splits.empty())
-    list["notes"].push_back("the classifier does not learn from the test folder");
   if (!survey.problem.empty()) {
-    proposed["labels"] = Json::object();
+    if (asks_for_labels) proposed["labels"] = Json::object();
     list["notes"].push_back(survey.problem);
   }
   list["proposed"] = std::move(proposed);

@@ -66,7 +66,9 @@ Task prepare_training(Project& project, const Json& asked, int used) {
   }
   const Surveyed surveyed(below(project.root(), settings.folder), settings);
   if (!surveyed.survey.problem.empty())
-    throw Error(Errc::bad_input, "it is unclear where the classes are; choose that under Images");
+    throw Error(Errc::bad_input,
+                "it is unclear where the classes are, or which images belong together; answer the "
+                "question under Images");
   const bool on_grid = json_get_or(asked, "grid", false, "task");
   if (on_grid) project.consents().invitation_file();  // checks it
   const bool was_seen = std::ranges::any_of(
@@ -74,11 +76,13 @@ Task prepare_training(Project& project, const Json& asked, int used) {
   CorrectionTable table(project, settings);
   table.follow();
   const TrainingInput input = input_for_training(project, surveyed.settings, table, was_seen);
-  write_file_atomic(project.work() / "recipe.toml", keys_to_toml(input.keys));
+  // The page has asked about tables and folders that the labels leave unused, so `auto` must not.
+  Json keys{{"group", ""}, {"split", "train"}};
+  keys.update(input.keys);
+  write_file_atomic(project.work() / "recipe.toml", keys_to_toml(keys));
   const std::string title = json_get_or(asked, "title", project.root().filename().string(), "task");
   write_json(project.work() / kMade, {{"settings", to_json(settings)},
                                       {"corrections", table.classes()},
-                                      {"splits", surveyed.survey.learned_splits},
                                       {"joined", input.is_joined},
                                       {"reviews", digest_of_reviews(project)},
                                       {"strokes", stamp_of_strokes(project)},

@@ -17,6 +17,10 @@
 namespace frag {
 namespace {
 
+constexpr const char* kSplitAsWord =
+    "(?:[^/]*[-_. ])?(?P<split>(?i:train(?:ing)?|val(?:id(?:ation)?)?|test(?:ing)?))(?:[-_. "
+    "0-9][^/]*)?";
+
 using FolderPath = std::vector<std::string>;
 using FolderNames = std::set<std::string>;
 using ImageCounts = std::map<FolderPath, std::size_t>;
@@ -218,12 +222,8 @@ class LevelReader {
     std::vector<std::string> parts(depth + 1, "[^/]+");
     parts[depth] = "(?P<class>[^/]+)";
     if (split_ && split_ != depth && takes_splits_) {
-      const bool are_plain = std::ranges::all_of(
-          split_folders_, [](const std::string& name) { return split_named(name).has_value(); });
-      std::vector<std::string> names;
-      for (const std::string& name : split_folders_) names.push_back(literal_expression(name));
       parts.resize(std::max(depth, *split_) + 1, "[^/]+");
-      parts[*split_] = are_plain ? "(?P<split>" + join(names, "|") + ")" : kSplitAsWord;
+      parts[*split_] = capture_of_splits(split_folders_);
       evidence += ", and " + some_of(split_folders_) + " the splits";
     }
     return {"labels", parts.size() == 1 ? "folder" : "^" + join(parts, "/") + "/", evidence};
@@ -243,6 +243,15 @@ std::optional<std::string> split_of_folder(const std::string& name) {
   static const RE2 kWord(kSplitAsWord);
   std::string word;
   return split_named(RE2::FullMatch(name, kWord, &word) ? word : name);
+}
+
+std::string capture_of_splits(const std::set<std::string>& folders) {
+  std::vector<std::string> names;
+  for (const std::string& name : folders) {
+    if (!split_named(name)) return kSplitAsWord;
+    names.push_back(literal_expression(name));
+  }
+  return "(?P<split>" + join(names, "|") + ")";
 }
 
 FolderLevels find_folder_levels(const std::vector<std::string>& names,

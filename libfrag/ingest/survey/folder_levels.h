@@ -5,6 +5,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,12 +22,10 @@ struct FolderLevels {
   bool are_counted = false;          // the classes of the first reading are like day1 and day2
 };
 
-// The name of a folder with a split among other words, such as "seg_train".
-inline constexpr const char* kSplitAsWord =
-    "(?:[^/]*[-_. ])?(?P<split>(?i:train(?:ing)?|val(?:id(?:ation)?)?|test(?:ing)?))(?:[-_. "
-    "0-9][^/]*)?";
-// As split_named(), but also of such a name.
+// As split_named(), but also of a name with other words, such as "seg_train".
 std::optional<std::string> split_of_folder(const std::string& name);
+// An expression for such folders, which captures their split.
+std::string capture_of_splits(const std::set<std::string>& folders);
 
 // `names` are the sorted paths of the images. If any `classes` are given, only a level with one of
 // them can have the classes. Without `takes_splits`, folders of splits mean nothing.

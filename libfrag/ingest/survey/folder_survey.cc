@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/ingest/survey/folder_survey.h"
 
+#include <re2/re2.h>
+
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <set>
 #include <utility>
 
@@ -17,6 +20,7 @@
 #include "libfrag/ingest/survey/folder_levels.h"
 #include "libfrag/ingest/survey/given_labels.h"
 #include "libfrag/ingest/survey/label_survey.h"
+#include "libfrag/ingest/survey/name_words.h"
 #include "libfrag/ingest/survey/strays.h"
 #include "libfrag/labels/file_walk.h"
 #include "libfrag/labels/scan_notes.h"
@@ -39,9 +43,19 @@ class FolderSurveyor {
       if (!scope_.labels.states("values")) take(survey_masks_of_table(images_, scope_.labels));
     } else if (!recipe_.labels.has_rows() || scope_.labels.states("labels")) {
       read_layout();
+    } else if (scope_.unused && recipe_.labels.table.empty()) {
+      complete_stated_table();
     }
     std::erase_if(found_.readings, [](const Proposal& one) { return one.value.empty(); });
-    if (scope_.pixels) read_pixels(*scope_.pixels);
+    if (scope_.labels.masks == MaskSearch::always && !found_.has_other_labels &&
+        !scope_.labels.states("labels") && !recipe_.labels.within_sources()) {
+      found_.problem = "found no masks or outlines in " + images_.string();
+      found_.readings.clear();
+      found_.lacks_masks = true;
+    }
+    if (!found_.problem.empty() && found_.readings.empty() && !scope_.labels.states("labels"))
+      name_files();
+    if (scope_.pixels || scope_.unused) read_sources();
     return std::move(found_);
   }
 
@@ -99,7 +113,47 @@ class FolderSurveyor {
     std::ranges::move(other.notes, std::back_inserter(found_.notes));
     found_.problem = std::move(other.problem);
     found_.readings = std::move(other.readings);
-    found_.learned_splits = std::move(other.learned_splits);
+  }
+
+  void complete_stated_table() {
+    files_ = walk_folder(images_, {}, recipe_.links == FolderLinks::all).files;
+    if (recipe_.labels.columns.contains("path") || names_several_tables(recipe_.labels.file))
+      return;
+    if (auto spelled = spelled_paths(images_, images_among(images_, files_, recipe_.exclude),
+                                     recipe_.labels.file))
+      found_.proposals.push_back(std::move(*spelled));
+  }
+
+  // One file of each kind. Masks that have the same name in each folder also give an answer.
+  void name_files() {
+    constexpr std::size_t kShownFiles = 6;
+    static const RE2 kNumber(R"(\d+)");
+    const std::vector<std::string> all = images_among(images_, files_, recipe_.exclude);
+    std::map<std::string, std::string> kinds;
+    std::map<std::string, std::size_t> counts;
+    for (const std::string& name : all) {
+      std::string kind = name;
+      RE2::GlobalReplace(&kind, kNumber, "0");
+      kinds.emplace(kind, name);
+      ++counts[name.substr(name.rfind('/') + 1)];
+    }
+    std::vector<std::string> shown, patterns;
+    for (const auto& [kind, name] : kinds) shown.push_back(name);
+    if (shown.empty()) return;
+    found_.problem += "\n  it saw " + count_of(all.size(), "image") + ", such as " +
+                      join(evenly_chosen(shown, kShownFiles), ", ");
+    for (const auto& [name, count] : counts) {
+      if (count > 1 && names_mask_clearly(name)) patterns.push_back("{dir}/" + name);
+    }
+    LabelScope named = scope_.labels;
+    named.stated.emplace_back("labels", join(patterns, "|"));
+    if (named.masks != MaskSearch::never && !patterns.empty() &&
+        pattern_problem(named.value_of("labels")).empty())
+      found_.readings = LabelSurvey(images_, files_, all, asked_, named).readings_of_stated();
+    if (found_.lacks_masks && found_.readings.empty())
+      found_.problem +=
+          "\n  name them with --labels, as in 'masks/{stem}.png' or '{dir}/{stem}.geojson'; images "
+          "that have none are mapped by a prediction";
   }
 
   void propose_exclusion() {
@@ -167,7 +221,6 @@ class FolderSurveyor {
                          "expression for the file names";
       return folders;
     }
-    if (std::erase(levels.splits, "test") > 0) found_.learned_splits = join(levels.splits, ",");
     complete_readings(all, folders);
     if (levels.readings.size() > 1) {
       found_.problem = "two levels of folders can be the classes";
@@ -188,49 +241,52 @@ class FolderSurveyor {
     }
     for (Proposal& reading : folders.readings) {
       if (recipe_.channel_files.empty()) exclude_unmatched(all, folders.images, reading);
-      if (scope_.labels.trains && !found_.learned_splits.empty())
-        reading.more.emplace_back("only-split", found_.learned_splits);
     }
   }
 
-  void note_unused_splits(const std::vector<LabelledFile>& files) {
-    std::vector<std::string> names;
-    for (const LabelledFile& file : files) {
-      if (file.split) return;
-      names.push_back(file.name);
-    }
-    const std::vector<std::string> splits = find_folder_levels(names).splits;
-    if (splits.size() < 2) return;
-    found_.notes.push_back("the folders look like splits (" + join(splits, ", ") +
-                           "), but your labels state none, so their images are mixed; to keep them "
-                           "apart, add a column split or a capture (?P<split>...)");
-  }
-
-  void note_unused_tables(const std::vector<LabelledFile>& files) {
-    std::vector<std::string> names;
-    names.reserve(files.size());
-    for (const LabelledFile& file : files) names.push_back(file.name);
-    if (scope_.offers_groups && recipe_.group.empty() && !files.front().group)
-      found_.notes.push_back(note_on_table_of_groups(images_, names, files_));
-    if (!files.front().split)
-      found_.notes.push_back(note_on_lists_of_splits(images_, names, files_));
-    std::erase(found_.notes, "");
-  }
-
-  void read_pixels(const PixelScope& scope) {
+  // Returns the sources by its proposals; none if the scan fails, which the cut reports.
+  std::vector<LabelledFile> check_unused(FolderSurvey& survey,
+                                         std::optional<UnusedScope> scope) const {
     std::vector<LabelledFile> files;
     try {
-      files = scan_for_recipe(images_,
-                              asked_.with(scope_.labels.stated).with(found_.keys()).provisional())
-                  .files;
-    } catch (const Error& error) {  // the cut reports it
+      const Recipe recipe = asked_.with(scope_.labels.stated).with(survey.keys()).provisional();
+      files = scan_for_recipe(images_, recipe).files;
+      if (scope && survey.problem.empty() && recipe.labels.table.empty())
+        ask_about_unused({images_, files_, asked_, scope_.labels, recipe, files}, *scope, survey);
+    } catch (const Error& error) {
       if (error.code() == Errc::interrupted) throw;
     }
-    if (asked_.states("labels") && !asked_.states("split")) note_unused_splits(files);
-    if (!files.empty()) note_unused_tables(files);
-    if (!found_.learned_splits.empty())
-      std::erase_if(files, [](const LabelledFile& file) { return file.split == "test"; });
-    for (Proposal& proposal : survey_pixels(files, asked_, scope))
+    return files;
+  }
+
+  // Once an answer has stated the labels, no second question could offer those that do not leak.
+  void add_safer_readings(UnusedScope scope) {
+    scope.takes_table = false;
+    for (const Proposal& reading : std::vector(found_.readings)) {
+      if (reading.key != "labels" || !expression_of_reading(reading).contains("(?P<class>"))
+        continue;
+      FolderSurvey trial;
+      trial.proposals.push_back({reading.key, reading.value, ""});
+      for (const auto& [key, value] : reading.more) trial.proposals.push_back({key, value, ""});
+      check_unused(trial, scope);
+      for (Proposal& safer : trial.readings) {
+        const auto is_known = [&](const Proposal& one) {
+          return one.value == safer.value &&
+                 (!is_table_name(one.value) || one.evidence.starts_with(safer.evidence));
+        };
+        if (safer.key == "labels" && std::ranges::none_of(found_.readings, is_known))
+          found_.readings.insert(found_.readings.begin(), std::move(safer));
+      }
+    }
+  }
+
+  void read_sources() {
+    if (scope_.unused) add_safer_readings(*scope_.unused);
+    std::vector<LabelledFile> files = check_unused(found_, scope_.unused);
+    if (!scope_.pixels) return;
+    const auto is_of_test = [](const LabelledFile& file) { return file.split == "test"; };
+    if (!std::ranges::all_of(files, is_of_test)) std::erase_if(files, is_of_test);
+    for (Proposal& proposal : survey_pixels(files, asked_, *scope_.pixels))
       found_.proposals.push_back(std::move(proposal));
   }
 

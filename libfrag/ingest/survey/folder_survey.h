@@ -14,6 +14,7 @@
 #include "libfrag/ingest/survey/pixel_survey.h"
 #include "libfrag/ingest/survey/proposal.h"
 #include "libfrag/ingest/survey/survey_terms.h"
+#include "libfrag/ingest/survey/unused_signs.h"
 
 namespace frag {
 
@@ -25,7 +26,7 @@ struct SurveyScope {
   std::optional<PixelScope> pixels{};  // absent: only the layout
   std::vector<std::string> classes{};  // if they are known
   LabelScope labels{};
-  bool offers_groups = false;  // the user has given no table of groups
+  std::optional<UnusedScope> unused{};  // absent: what the labels leave unused is no question
 };
 
 // Proposes no key that `asked` states. Errors as walk_folder().

@@ -6,6 +6,7 @@
 
 #include <cmath>
 #include <filesystem>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -26,8 +27,8 @@ struct LabelSource {
   int doubts = 0;                 // signs that it is not what the user means
   bool is_sure = true;            // it is what it seems, and can be taken without asking
   bool names_classes = true;      // the title of a table's column means a class, not a property
-  std::string learned_splits{};   // if a table states a test split: the others
   bool states_splits = false;
+  bool joins_images = false;        // a table puts some of them into one group
   std::string problem{};            // why its files cannot be used
   std::set<std::string> classes{};  // of some outlines
   bool has_lone_class = false;      // a table gives it to only one image
@@ -35,6 +36,10 @@ struct LabelSource {
 
   double weight() const { return static_cast<double>(pairs.size()) / std::pow(4.0, doubts); }
 };
+
+std::string evidence_of_source(const LabelSource& source);
+// For the key `expression`, if all its images lie in folders of at least two splits.
+std::optional<Proposal> splits_of_source(const LabelSource& source);
 
 // `more` are further files that may be masks. With `trusts_names`, a file that is called a mask is
 // one, whatever it shows.
@@ -65,14 +70,25 @@ std::vector<LabelSource> find_tables(const std::filesystem::path& folder,
                                      const std::vector<std::string>& files,
                                      const std::string& columns, bool all_links);
 
-// Offers a table that names the specimens of most images; empty if there is none.
-std::string note_on_table_of_groups(const std::filesystem::path& folder,
-                                    const std::vector<std::string>& images,
-                                    const std::vector<std::string>& files);
+// For the key `columns`, if several columns of this table spell the names of the images together.
+std::optional<Proposal> spelled_paths(const std::filesystem::path& folder,
+                                      const std::vector<std::string>& images,
+                                      const std::string& table);
 
-// The same for files such as train.txt and test.txt that list some of the images.
-std::string note_on_lists_of_splits(const std::filesystem::path& folder,
-                                    const std::vector<std::string>& images,
-                                    const std::vector<std::string>& files);
+// What tables say about the images besides their classes. Texts are empty if none says it.
+struct TableFindings {
+  std::string specimens{}, splits{};  // as "a.csv gives the images a split"
+  bool is_sure = false;               // the title of that column means specimens
+  std::string of_groups{};            // a table that --groups can read
+  std::vector<std::string> groups{};  // in that table, by image; empty if it has no row
+  std::string unread{};               // the error of a table that cannot be read
+  std::vector<LabelSource> sources{};
+};
+
+// The images have these `classes`. It passes over the tables that libfrag writes.
+TableFindings examine_tables(const std::filesystem::path& folder,
+                             const std::vector<std::string>& images,
+                             const std::vector<std::string>& files,
+                             const std::set<std::string>& classes, bool all_links);
 
 }  // namespace frag

@@ -44,47 +44,6 @@ std::vector<std::string> images_of_source(const LabelSource& source) {
   return images;
 }
 
-std::string evidence_of_source(const LabelSource& source) {
-  const LabelledPair& first = source.pairs.front();
-  const std::string images = count_of(source.pairs.size(), "image");
-  if (source.kind != LabelSource::table) {
-    return images + (source.pairs.size() == 1 ? " has " : " have ") +
-           (source.kind == LabelSource::outlines    ? "outlines"
-            : patterns_in(source.labels).size() > 1 ? "a mask for each class"
-            : first.label.ends_with('/')            ? "a mask for each object"
-                                                    : "a mask") +
-           ", as " + first.image + " has " + first.label;
-  }
-  std::set<std::string> classes;
-  for (const LabelledPair& pair : source.pairs) classes.insert(one_line(pair.label, 30));
-  return source.labels + " gives " + images + " their classes (" + some_of(classes) + ")";
-}
-
-// If all lie in folders of at least two splits.
-void propose_splits(const LabelSource& source, FolderSurvey& found) {
-  std::set<std::string> folders, splits;
-  bool are_plain = true;
-  for (const LabelledPair& pair : source.pairs) {
-    const std::vector<std::string> parts = split_text(pair.image, '/');
-    auto folder = std::find_if(parts.begin(), parts.end() - 1, split_named);
-    if (folder == parts.end() - 1)
-      folder = std::find_if(parts.begin(), parts.end() - 1, split_of_folder);
-    if (folder == parts.end() - 1) return;
-    are_plain = are_plain && split_named(*folder);
-    folders.insert(literal_expression(*folder));
-    splits.insert(split_of_folder(*folder).value_or(""));
-  }
-  if (splits.size() < 2) return;
-  found.proposals.push_back(
-      {"expression",
-       "(?:^|/)" +
-           (are_plain ? "(?P<split>" + join({folders.begin(), folders.end()}, "|") + ")"
-                      : kSplitAsWord) +
-           "/",
-       "the folders are splits"});
-  if (splits.erase("test") > 0) found.learned_splits = join({splits.begin(), splits.end()}, ",");
-}
-
 // What `one` outlines would be background if `best` were taken alone.
 bool outlines_other_class(const LabelSource& one, const LabelSource& best) {
   const auto is_in_best = [&](const LabelledPair& pair) {
@@ -129,6 +88,37 @@ std::string doubt_about_masks(const std::vector<std::string>& images) {
 }
 
 }  // namespace
+
+std::string evidence_of_source(const LabelSource& source) {
+  const LabelledPair& first = source.pairs.front();
+  const std::string images = count_of(source.pairs.size(), "image");
+  if (source.kind != LabelSource::table) {
+    return images + (source.pairs.size() == 1 ? " has " : " have ") +
+           (source.kind == LabelSource::outlines    ? "outlines"
+            : patterns_in(source.labels).size() > 1 ? "a mask for each class"
+            : first.label.ends_with('/')            ? "a mask for each object"
+                                                    : "a mask") +
+           ", as " + first.image + " has " + first.label;
+  }
+  std::set<std::string> classes;
+  for (const LabelledPair& pair : source.pairs) classes.insert(one_line(pair.label, 30));
+  return source.labels + " gives " + images + " their classes (" + some_of(classes) + ")";
+}
+
+std::optional<Proposal> splits_of_source(const LabelSource& source) {
+  std::set<std::string> folders, splits;
+  for (const LabelledPair& pair : source.pairs) {
+    const std::vector<std::string> parts = split_text(pair.image, '/');
+    auto folder = std::find_if(parts.begin(), parts.end() - 1, split_named);
+    if (folder == parts.end() - 1)
+      folder = std::find_if(parts.begin(), parts.end() - 1, split_of_folder);
+    if (folder == parts.end() - 1) return std::nullopt;
+    if (folders.insert(*folder).second) splits.insert(split_of_folder(*folder).value_or(""));
+  }
+  if (splits.size() < 2) return std::nullopt;
+  return Proposal{"expression", "(?:^|/)" + capture_of_splits(folders) + "/",
+                  "the folders are splits"};
+}
 
 LabelSurvey::LabelSurvey(const std::filesystem::path& folder, const std::vector<std::string>& files,
                          const std::vector<std::string>& images, const AskedRecipe& asked,
@@ -266,7 +256,8 @@ FolderSurvey LabelSurvey::complete(const LabelSource& source) const {
   FolderSurvey found =
       source.kind == LabelSource::masks ? survey_masks(folder_, source, scope_) : FolderSurvey();
   for (const Proposal& need : source.needs) {
-    if (!scope_.states(need.key) && !asked_.states(need.key)) found.proposals.push_back(need);
+    if (need.key == "columns" || (!scope_.states(need.key) && !asked_.states(need.key)))
+      found.proposals.push_back(need);
   }
   std::vector<std::string> marks = channel_marks(source);
   if (marks.empty()) {
@@ -286,16 +277,12 @@ FolderSurvey LabelSurvey::complete(const LabelSource& source) const {
             exclusion_beyond(others, with_channels(images_of_source(source), marks), why))
       found.proposals.push_back(std::move(*exclusion));
   }
-  if (asked_.states("split") || asked_.states("expression")) return found;
-  if (source.states_splits) {
-    found.learned_splits = source.learned_splits;
-  } else {
-    propose_splits(source, found);
-  }
+  if (asked_.states("split") || asked_.states("expression") || source.states_splits) return found;
+  if (auto splits = splits_of_source(source)) found.proposals.push_back(std::move(*splits));
   return found;
 }
 
-FolderSurvey LabelSurvey::complete_stated() const {
+LabelSource LabelSurvey::stated_source() const {
   const std::string pattern = scope_.value_of("labels");
   LabelSource source{
       is_mask_pattern(pattern) ? LabelSource::masks : LabelSource::outlines, pattern, {}};
@@ -305,6 +292,22 @@ FolderSurvey LabelSurvey::complete_stated() const {
       source.pairs.push_back(std::move(pair));
   }
   if (is_per_source(pattern)) drop_namesakes(source.pairs);
+  return source;
+}
+
+std::vector<Proposal> LabelSurvey::readings_of_stated() const {
+  const LabelSource source = stated_source();
+  std::set<std::string> labels;
+  for (const LabelledPair& pair : source.pairs) {
+    if (!labels.insert(pair.label).second) return {};
+  }
+  std::string problem;
+  return labels.empty() ? std::vector<Proposal>() : readings_of(source, problem);
+}
+
+FolderSurvey LabelSurvey::complete_stated() const {
+  const LabelSource source = stated_source();
+  const std::string& pattern = source.labels;
   if (!source.pairs.empty()) return complete(source);
   FolderSurvey none;
   if (source.kind == LabelSource::masks && !scope_.states("values") && !images_.empty()) {
@@ -340,8 +343,6 @@ std::vector<Proposal> LabelSurvey::readings_of(const LabelSource& source,
     if (!finds_again && std::ranges::count(reading.more, proposal.key, &KeyText::first) == 0)
       reading.more.emplace_back(proposal.key, proposal.value);
   }
-  if (scope_.trains && !finds_again && !found.learned_splits.empty())
-    reading.more.emplace_back("only-split", found.learned_splits);
   if (found.problem.empty()) return {reading};
   if (found.readings.empty() && problem.empty()) problem = found.problem;
   std::vector<Proposal> readings;
@@ -456,7 +457,6 @@ FolderSurvey LabelSurvey::weigh(const FolderClasses& folders) {
     found.proposals.clear();
   }
   found.readings.clear();
-  found.learned_splits.clear();
   std::string unusable;
   for (const LabelSource& one : best) {
     if (!one.has_lone_class)

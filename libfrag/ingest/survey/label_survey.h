@@ -24,6 +24,8 @@ class LabelSurvey {
 
   // The keys that the masks or outlines of the scope's `labels` need.
   FolderSurvey complete_stated() const;
+  // The same as answers to a question; none if they do not work.
+  std::vector<Proposal> readings_of_stated() const;
 
   // Those of the images that are masks, sorted.
   std::vector<std::string> search();
@@ -31,6 +33,7 @@ class LabelSurvey {
   FolderSurvey weigh(const FolderClasses& folders);
 
  private:
+  LabelSource stated_source() const;
   std::vector<std::string> masks_beside() const;
   std::vector<LabelSource> rivals() const;
   FolderSurvey complete(const LabelSource& source) const;

@@ -40,15 +40,15 @@ struct LabelScope {
 struct FolderSurvey {
   std::vector<Proposal> proposals;  // at most one for each key
   std::vector<std::string> notes;
-  std::string problem;             // why the classes are unclear; empty if they are not
-  std::vector<Proposal> readings;  // the labels that the user can then choose from
-  std::string learned_splits;      // if there is a test folder: the other splits, as in "train,val"
+  std::string problem;             // what is unclear; empty if nothing is
+  std::vector<Proposal> readings;  // what the user can then choose from
   bool has_other_labels = false;   // the proposals or readings are not those of folders alone
   bool leaves_folders = false;     // and the folders would have given classes
+  bool lacks_masks = false;        // the problem is that MaskSearch::always has found none
 
   std::vector<KeyText> keys() const;
-  // Errc::bad_input if there is a problem, as a question with an answer for each reading.
-  // None repeats an option that is `given`, as in " --tile 8".
+  // Errc::bad_input if there is a problem (Errc::usage if it lacks masks), as a question with an
+  // answer for each reading. None repeats an option that is `given`, as in " --tile 8".
   void require_clear(const std::string& given, const std::string& command = {}) const;
 };
 

@@ -30,8 +30,9 @@ FolderRequest folder_request_of(const CutRequest& request) {
         "the images of an archive cannot be used in place; unpack it, or leave out --in-place");
   }
   FolderRequest folder{.images = request.images, .recipe = request.recipe, .keys = request.keys};
-  if (request.survey)
-    folder.scope = {.pixels = PixelScope(), .offers_groups = request.groups.empty()};
+  const UnusedScope unused{.has_groups = !request.groups.empty(),
+                           .is_local = !is_image_archive(request.images)};
+  if (request.survey) folder.scope = {.pixels = PixelScope(), .unused = unused};
   if (request.on_existing == OnExisting::add && !request.dataset.empty() &&
       is_dataset_folder(request.dataset))
     folder.dataset = request.dataset;
@@ -98,9 +99,18 @@ void SurveyedFolder::follow_dataset(const FolderRequest& request) {
   recipe_ = AskedRecipe(request.recipe, std::move(keys));
   if (!request.scope) return;
 
-  for (const Proposal& proposal : survey_folder(images(), AskedRecipe::of_toml(to_toml(its)),
-                                                {.labels = {.masks = MaskSearch::never}})
-                                      .proposals) {
+  // A table may have joined the images since.
+  std::erase_if(stated,
+                [](const KeyText& key) { return key.first != "group" && key.first != "split"; });
+  const FolderSurvey now =
+      survey_folder(images(), AskedRecipe::of_toml(to_toml(its)).with(stated),
+                    {.labels = {.masks = MaskSearch::never}, .unused = request.scope->unused});
+  if (!now.problem.empty()) {
+    notes_.push_back(
+        now.problem +
+        "; the dataset keeps its recipe; to act on that, cut all images again with --force");
+  }
+  for (const Proposal& proposal : now.proposals) {
     if (proposal.key == "exclude") continue;  // see new_companions()
     notes_.push_back(
         proposal.evidence +

@@ -43,6 +43,10 @@ function offer(select, choices, current, key, otherwise, take) {
 
 // The survey has read only one of the masks, so their values are read again.
 async function take_answer(settings, recipe) {
+  if (!recipe.labels) {
+    Object.assign(settings.recipe, recipe);
+    return;
+  }
   const { mask } = recipe.labels;
   const read = mask ? (await read_masks(mask, true)).labels : {};
   Object.assign(settings.recipe, recipe, { labels: { ...recipe.labels, ...read } });
@@ -54,7 +58,8 @@ async function take_answer(settings, recipe) {
 // The classes of whole images are of no use for a map.
 export const answers_for_task = () =>
   project.listing.question.answers.filter(
-    ({ recipe }) => !unit_of_task() || ["mask", "geojson"].includes(recipe.labels.from),
+    ({ recipe: { labels } }) =>
+      !labels || !unit_of_task() || ["mask", "geojson"].includes(labels.from),
   );
 
 function show_question() {

@@ -167,7 +167,7 @@ def check_table_of_groups_is_offered():
         rows = (f"{i},p{i % 3}" for i in range(1, 7))
         write("grades.csv", "\n".join(["name,patient ID", *rows, "lost,p1"]))
         words = "frag", "cut", ".", "../d.frag", "--survey", "--force", *TILES, "--split", "train"
-        assert "--groups ./grades.csv" in program(*words, "--json")
+        assert "--groups ./grades.csv" in program(*words, status=3)
         command = [Path(BIN, "frag"), *map(str, words[1:]), "--groups", "grades.csv"]
         said = subprocess.run(command, capture_output=True, text=True, check=True).stderr
         assert "--groups" not in said and "1 row fits no image (lost)" in said, said

@@ -88,10 +88,13 @@ FolderRequest folder_request_of(const DataRequest& request) {
   if (has_depths) folder.defaults = {{"objects", "true"}};
   if (!request.surveys_layout) return folder;
   folder.scope = {.classes = request.classes,
-                  .labels = {.masks = request.masks, .trains = request.masks != MaskSearch::never},
-                  .offers_groups = request.groups.empty() && !request.independent};
-  if (request.surveys_pixels)
-    folder.scope->pixels = {.blends_dyes = request.blends_dyes, .stretches = has_depths};
+                  .labels = {.masks = request.masks, .trains = request.masks != MaskSearch::never}};
+  if (!request.surveys_pixels) return folder;
+  folder.scope->pixels = {.blends_dyes = request.blends_dyes, .stretches = has_depths};
+  if (!request.has_history) {
+    folder.scope->unused = {.has_groups = !request.groups.empty() || request.independent,
+                            .is_local = !is_image_archive(folder.images)};
+  }
   return folder;
 }
 
@@ -104,12 +107,6 @@ DataRequest with_proposals(DataRequest request, const SurveyedFolder& surveyed,
   const bool has_table =
       given.states("table") && (!given.states("labels") || given.value_of("labels") == "geojson");
   const bool has_regions = surveyed.recipe().provisional().labels.within_sources();
-  if (request.masks == MaskSearch::always && !has_regions) {
-    throw Error(Errc::usage,
-                Notice("no_masks", "found no masks or outlines in " + surveyed.images().string(),
-                       {"name them, as with {}; images that have none are mapped by a prediction",
-                        {{"labels", "masks/{stem}.png"}, {"labels", "{dir}/{stem}.geojson"}}}));
-  }
   const bool has_found_masks = request.masks == MaskSearch::without_classes && has_regions &&
                                (surveyed.has_completed_labels() || has_table);
   data.target = has_found_masks ? Target::pixel : request.target;
@@ -122,7 +119,6 @@ DataRequest with_proposals(DataRequest request, const SurveyedFolder& surveyed,
     request.keys.emplace_back(proposal.key, proposal.value);
   }
   tell_notes(surveyed.notes());
-  data.learned_splits = surveyed.survey().learned_splits;
   return request;
 }
 
@@ -306,7 +302,7 @@ SourceGroups cut_for_model(const DataRequest& asked, const fs::path& model, Prep
   Survey survey = survey_for_model(images, provisional);
   require_apart(images, fs::absolute(model), survey.scan);
   if (!request.allows_one_class) require_two_classes_in(survey, provisional.labels);
-  if (!provisional.labels.table.empty()) data.learned_splits = splits_besides_test(survey.scan);
+  data.learned_splits = splits_besides_test(survey.scan);
   const SlideCount slides = count_slides(survey);
   if (data.is_for_maps() && slides.are_usual() && is_resolution_open(request)) {
     if (const auto size = resolution_for_slides(survey, provisional.labels, request.decoder)) {

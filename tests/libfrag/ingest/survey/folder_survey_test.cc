@@ -133,6 +133,41 @@ TEST_CASE("the range holds a small, bright class, and a cut names images beyond 
   CHECK_THAT(join(cut(request).notes, "\n"), Contains("1 image is partly white"));
 }
 
+TEST_CASE("the images of the test split have no say in the range") {
+  const TempDir dir;
+  for (const std::string name : {"a/1.tif", "b/1.tif"}) {
+    write_text(dir / "images/train" / name, deep_dyes(1, 100));
+    write_text(dir / "images/test" / name, deep_dyes(1, 3000));
+  }
+  CHECK_THAT(proposed(dir), Contains("--range 100:200"));
+}
+
+TEST_CASE("a survey that finds no masks names the files, and a pattern if one works") {
+  const TempDir dir;
+  const auto question = [&] {
+    const FolderSurvey survey =
+        survey_folder(dir / "images", AskedRecipe({}, {}),
+                      {.labels = {.masks = MaskSearch::always, .trains = true}});
+    const Error error = error_of([&] { survey.require_clear(""); });
+    CHECK(error.code() == Errc::usage);
+    CHECK(error.notice().kind == "no_masks");
+    return std::string(error.what());
+  };
+  for (std::uint64_t i = 0; i < 5; ++i)
+    write_png(dir / "images" / ("case-" + std::to_string(i)) / "original.png",
+              noise_image(64, 64, 1, i));
+  CHECK_THAT(question(), Contains("5 images, such as case-0/original.png"));
+  for (int i = 0; i < 5; ++i) {
+    for (const int side : {0, 1}) {
+      const auto paint = [=](int x, int y, int) { return x / 32 == side && y > 8 * i ? 255 : 0; };
+      write_png(dir / "images" / ("case-" + std::to_string(i)) /
+                    (side == 0 ? "mask_left.png" : "mask_right.png"),
+                repainted(Image(64, 64, 1), paint));
+    }
+  }
+  CHECK_THAT(question(), Contains("--labels '{dir}/mask_left.png|{dir}/mask_right.png'"));
+}
+
 TEST_CASE("round shapes in one class only are no field of view") {
   const TempDir dir;
   write_png(dir / "images/a/1.png", through_eyepiece(110));
@@ -195,9 +230,9 @@ TEST_CASE("a table in each folder of a split gives the classes") {
   CHECK(seen == "test1 train0 train1 ");
 
   write_text(dir / "images/all.csv", "path,class\ntest/1.png,a\ntrain/1.png,b\n");
-  const FolderSurvey survey =
-      survey_folder(dir / "images", AskedRecipe({}, {{"labels", "all.csv"}}), {PixelScope()});
-  CHECK_THAT(survey.notes.at(0), Contains("their images are mixed"));
+  const FolderSurvey survey = survey_folder(
+      dir / "images", AskedRecipe({}, {{"labels", "all.csv"}}), {.unused = UnusedScope()});
+  CHECK_THAT(survey.problem, Contains("all images are mixed"));
 }
 
 TEST_CASE("all images get one range, which added images keep") {

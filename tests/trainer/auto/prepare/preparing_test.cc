@@ -180,8 +180,9 @@ TEST_CASE("an updated dataset loses groups, splits and images that no longer hol
   const DataRequest request{.places = {images}, .keys = {{"labels", "labels.csv"}}};
   int run = 0;
   const auto require_as_fresh = [&] {
+    const Transcript told;
     const PreparedData data = prepare_data(request, dir / "model");
-    CHECK(data.is_updated == (run > 0));
+    CHECK(to_json(choices_in(told)).dump().contains("updated") == (run > 0));
     CHECK(content_of(data) == content_of(prepare_data(request, dir / std::to_string(run++))));
     CHECK(id_of(prepare_data(request, dir / "model")) == id_of(data));
   };
@@ -232,7 +233,7 @@ TEST_CASE("an update keeps the splits that it has drawn, and another recipe cuts
   CHECK(later == splits);
   request.keys.emplace_back("tile", "16");
   const Transcript told;
-  CHECK_FALSE(prepare_data(request, dir / "model").is_updated);
+  prepare_data(request, dir / "model");
   CHECK_THAT(to_json(choices_in(told)).dump(), Contains("cut again") && Contains("tile"));
 }
 
