@@ -130,12 +130,13 @@ bool is_own_table(const std::string& file, const std::vector<TableColumn>& colum
   static const RE2 kName(
       R"((\.(groups|report|key)|^\.\./groups|(^|/)(held-out|map|unlabelled))\.csv$|)"
       R"(\.(frag|part|workbench)/|(^|/)(sources|journal|fragments)\.jsonl$)");
-  static const RE2 kTitle(
-      "not_used_because|how|unfamiliar|probability|votes|object|labelled_pixels|"
-      "average_precision|left_out");
-  return RE2::PartialMatch(file, kName) || std::ranges::any_of(columns, [](const TableColumn& one) {
-           return RE2::FullMatch(one.title, kTitle);
-         });
+  static const RE2 kTitles(
+      ",(not_used_because|unfamiliar|left_out),|^,path,class,(.*,)?how,|"
+      "^,image,group,(object|labelled_pixels|average_precision),|"
+      "^,condition,(specimen,result|factor_1),");
+  std::string titles = ",";
+  for (const TableColumn& column : columns) titles += column.title + ",";
+  return RE2::PartialMatch(file, kName) || RE2::PartialMatch(titles, kTitles);
 }
 
 class TableFinder {
