@@ -209,9 +209,9 @@ class Cutter {
     for (const Shard& shard : done.shards) builder_.add(shard);
     for (JournalEntry& entry : done.entries) {
       require_good(entry.examined);
+      if (!is_known_to_cut(entry.examined.name)) ++result_.resumed;
       take(std::move(entry.examined));
     }
-    result_.resumed = done.entries.size();
     read_from(done.entries.size(), [&](Examination& examined) {
       if (!revision_ || !revision_->finds_stored(examined)) put_or_leave_out(examined, store);
       require_good(examined);
@@ -392,6 +392,11 @@ class Cutter {
     }
     if (draws_by_guess())
       require_classes_in_splits(tables, *groups, groups_file_of(options_.dataset));
+    if (groups && !groups->hidden.taken.empty()) {  // the search has tried those columns
+      std::erase_if(result_.notes, [this](const std::string& one) {
+        return result_.notices.of(one).kind == "unused_columns";
+      });
+    }
     if (groups && options_.search->show) options_.search->show(*groups);
     return tables;
   }

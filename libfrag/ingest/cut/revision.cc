@@ -348,13 +348,18 @@ void Revision::explain_to_cut(const SourceChanges& changes) {
     notes_.push_back("the dataset takes the corrected labels of " + some_in(changes.labelled));
   if (!changes.regrouped.empty())
     notes_.push_back("the dataset takes the corrected groups of " + some_in(changes.regrouped));
-  std::vector<SourceChange> gone = changes.gone;
-  std::erase_if(gone, [this](const SourceChange& one) {
-    return std::filesystem::exists(options_.images / file_of_source(one.name));
-  });
-  if (gone.empty() || changes.gone.size() == old_.size()) return;  // it is another folder
-  notes_.push_back("in the dataset but no longer in " + options_.images.string() + ": " +
-                   some_in(gone) +
+  if (changes.gone.empty()) return;
+  std::set<std::string> files;
+  for (const ExaminedSource& source : found_) files.insert(file_of_source(source.row.name));
+  for (const SourceChange& one : changes.gone) {
+    if (!files.contains(file_of_source(one.name))) continue;
+    throw Error(Errc::usage, "the dataset has " + one.name +
+                                 ", but that file has other pages or boxes now; nothing was added. "
+                                 "To use the new ones, run frag update --remove");
+  }
+  if (changes.gone.size() == old_.size()) return;  // it is another folder
+  notes_.push_back("in the dataset but no longer in " + options_.images.string() +
+                   " or its table: " + some_in(changes.gone) +
                    "; the dataset keeps them; to remove them, run frag update --remove");
 }
 

@@ -167,10 +167,10 @@ void warn_of_classes(const Tables& tables, SourceGroups& groups) {
   if (count == 0) return;
   if (count > kNamed) named.push_back("and " + count_of(count - kNamed, "more pair"));
   groups.warnings.push_back(
-      {"copies_in_two_classes",
-       "the same image is in two classes: " + join(named, "; "),
-       {"compare each pair, and if it is a copy, remove the one with the wrong class"},
-       {{"pairs", count}}});
+      Notice{"copies_in_two_classes",
+             "the same image is in two classes: " + join(named, "; "),
+             {"compare each pair, and if it is a copy, remove the one with the wrong class"},
+             {{"pairs", count}}});
 }
 
 }  // namespace

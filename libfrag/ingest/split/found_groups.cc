@@ -78,11 +78,11 @@ Partition reconcile_splits(const Recipe& recipe, bool asks, StatedSplits& stated
       if (asks) question.answers = {answer_by_new_split(recipe)};
       throw Error(Errc::bad_input, question);
     }
-    groups.warnings.push_back({"copies_in_two_splits",
-                               problem + "; so that a test is never learned, " +
-                                   count_of(moved, "image") + " went to the held-out split",
-                               {},
-                               {{"moved", moved}}});
+    groups.warnings.push_back(Notice{"copies_in_two_splits",
+                                     problem + "; so that a test is never learned, " +
+                                         count_of(moved, "image") + " went to the held-out split",
+                                     {},
+                                     {{"moved", moved}}});
   }
   const auto pair = pair_across(found, stated);
   if (!pair) return found;

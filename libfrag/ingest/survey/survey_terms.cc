@@ -26,7 +26,7 @@ std::vector<KeyText> FolderSurvey::keys() const {
 
 void FolderSurvey::require_clear(const std::string& given, const std::string& command) const {
   if (problem.empty()) return;
-  Notice question(lacks_masks ? "no_masks" : "unclear_labels", problem);
+  Notice question = lacks_masks ? Notice("no_masks", problem) : Notice("unclear_labels", problem);
   question.command = command;
   for (const Proposal& reading : readings) question.answers.push_back(reading.answer(given));
   if (!given.contains(" --table")) question.answers.push_back(answer_by_table(!readings.empty()));

@@ -211,7 +211,7 @@ TEST_CASE("only the given keys are compared, and a different split suggests frag
   CHECK(cut(options).added == 0);
 }
 
-TEST_CASE("an image replaced or removed since the cut is reported") {
+TEST_CASE("an image that was removed since the cut is reported, and a replaced one is refused") {
   const TempDir dir;
   test::write_image_set(dir / "images", 2, 4, 120, 96);
   CHECK(cut(small_cut(dir)).notes.empty());
@@ -221,17 +221,18 @@ TEST_CASE("an image replaced or removed since the cut is reported") {
     files.push_back(entry.path());
   std::sort(files.begin(), files.end());
   std::filesystem::remove(files[0]);
-  std::filesystem::copy_file(files[2], files[1], std::filesystem::copy_options::overwrite_existing);
   const CutResult result = cut(small_cut(dir));
   CHECK(result.added == 0);
-  REQUIRE(result.notes.size() == 2);
-  CHECK(result.notes[0].find("changed since the dataset was cut: 1 image, class0/" +
-                             files[1].filename().string()) == 0);
-  CHECK(result.notes[1].find("1 image, class0/" + files[0].filename().string()) !=
-        std::string::npos);
+  REQUIRE(result.notes.size() == 1);
+  CHECK(result.notes[0].contains("1 image, class0/" + files[0].filename().string()));
+  test::write_png(files[1], test::noise_image(120, 96, 1, 99));
+  CHECK_THROWS_WITH(cut(small_cut(dir)),
+                    Catch::Contains("changed since the dataset was cut: 1 image, class0/" +
+                                    files[1].filename().string()));
+  CHECK(DatasetFolder(dir / "dataset").catalog().id() == result.id);
 }
 
-TEST_CASE("a class or box that a table states for a known image later is reported") {
+TEST_CASE("a corrected class of a known image is taken, and a corrected box is refused") {
   const TempDir dir;
   test::write_image_set(dir / "images", 2, 6, 120, 96);
   std::vector<std::string> names;
@@ -252,13 +253,13 @@ TEST_CASE("a class or box that a table states for a known image later is reporte
   write_table("0,0,80,80", "class0");
   cut(options);
   CHECK(cut(options).notes.empty());
-  for (const auto& [box, first_class] :
-       {std::pair("8,0,80,80", "class0"), std::pair("0,0,80,80", "class1")}) {
-    write_table(box, first_class);
-    const CutResult result = cut(options);
-    REQUIRE(result.notes.size() == 1);
-    CHECK(result.notes[0].find("labels differ from the dataset's: 1 image, " + names[0]) == 0);
-  }
+  write_table("8,0,80,80", "class0");
+  CHECK_THROWS_WITH(cut(options),
+                    Catch::Contains(names[0] + "#0,0,80,80, but that file has other"));
+  write_table("0,0,80,80", "class1");
+  CHECK_THAT(join(cut(options).notes, "\n"),
+             Catch::Contains("corrected labels of 1 image, " + names[0]));
+  CHECK(DatasetFolder(options.dataset).catalog().sources().class_number(0) == 1);
 }
 
 TEST_CASE("a split that names alone rule out is refused before anything is decoded") {

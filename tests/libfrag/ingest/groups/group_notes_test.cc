@@ -86,14 +86,13 @@ TEST_CASE("a column with one value is not guessed to be the group if that preven
   }
   SECTION("an added patient joins the known image that the table now gives to that patient") {
     groups_after("patient\n0,a,P\n1,a,Q\n");
-    CHECK(groups_after("patient\n1,a,R\n2,a,R\n3,a,R\n") == "P Q Q Q");
+    CHECK(groups_after("patient\n1,a,R\n2,a,R\n3,a,R\n") == "P R R R");
   }
   SECTION("a second patient shows that the first one is in several splits") {
     groups_after("patient\n0,a,P\n1,a,P\n");
-    CHECK(groups_after("patient\n0,a,P\n1,a,P\n2,a,Q\n") == "- - Q");
-    CHECK_THAT(notes, Catch::Contains("groups differ from the dataset's: 2 images"));
-    groups_after("patient\n2,a,Q\n3,a,R\n");
-    CHECK_THAT(notes, !Catch::Contains("groups differ"));
+    CHECK_THROWS_WITH(groups_after("patient\n0,a,P\n1,a,P\n2,a,Q\n"),
+                      Catch::Contains("the group \"P\" would lie in two splits"));
+    CHECK(groups_after("patient\n2,a,Q\n3,a,R\n") == "- - Q R");
   }
   SECTION("also when an anonymous dataset grows") {
     options.anonymous = true;

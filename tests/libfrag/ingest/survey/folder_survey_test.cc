@@ -55,8 +55,7 @@ std::string deep_dyes(int dyes, int low) {
 CutRequest surveyed_whole(const TempDir& dir) {
   return {.images = dir / "images",
           .dataset = dir / "set",
-          .keys = {{"fit", "whole"}, {"split", "train"}},
-          .survey = true};
+          .keys = {{"fit", "whole"}, {"split", "train"}}};
 }
 
 std::string proposed(const TempDir& dir, const std::string& stated = "") {
@@ -67,7 +66,7 @@ std::string proposed(const TempDir& dir, const std::string& stated = "") {
 
 }  // namespace
 
-TEST_CASE("masks and thumbnails are left out on request, whatever they are called") {
+TEST_CASE("masks and thumbnails are left out, whatever they are called") {
   using Layout = std::tuple<std::string, std::string, bool>;
   const auto [image, other, is_mask] =
       GENERATE(Layout{"{dir}/{name}", "{dir}/{stem}_mask.png", true},
@@ -87,13 +86,13 @@ TEST_CASE("masks and thumbnails are left out on request, whatever they are calle
               is_mask ? mask_of(pixels.clone()) : resize_area(pixels, 32, 32));
   }
   CutRequest request = surveyed_whole(dir);
-  CHECK(cut(request).sources == 4);
+  const CutResult result = cut(request);
+  CHECK(result.sources == 4);
+  CHECK_THAT(join(result.notes, "\n"), Contains("4 files") && Contains("--exclude"));
   CHECK(join(DatasetFolder(request.dataset).catalog().classes(), " ") == "a b");
   request.survey = false;
-  request.dataset = dir / "plain";
-  const CutResult plain = cut(request);
-  CHECK(plain.sources == 8);
-  CHECK_THAT(join(plain.notes, "\n"), Contains("4 files") && Contains("--exclude"));
+  request.dataset = dir / "literal";
+  CHECK(cut(request).sources == 8);
   CHECK(proposed(dir, "exclude = ''\nlabels = 'folder'").empty());
 }
 
@@ -188,7 +187,8 @@ TEST_CASE("a surveyed cut keeps the specimens that a column names in one split")
   CutRequest request = surveyed_whole(dir);
   request.keys = {{"fit", "whole"}, {"split", "3 folds"}, {"labels", "labels.csv"}};
   const CutResult result = cut(request);
-  CHECK_THAT(join(result.notes, "\n"), Contains("6 groups, from the column \"remark\""));
+  CHECK_THAT(result.specimens, Contains("from the column \"remark\""));
+  CHECK_THAT(join(result.notes, "\n"), !Contains("is not used"));
   const DatasetFolder folder(request.dataset);
   CHECK(folder.catalog().id() == result.id);
   std::set<std::pair<int, std::string>> places;
@@ -279,7 +279,6 @@ TEST_CASE("the surround of a round field is not taken for the foreground") {
   const int radius = GENERATE(80, 110, 140, 175);
   write_png(dir / "images/a/1.png", through_eyepiece(radius));
   CutRequest request = surveyed_whole(dir);
-  request.survey = false;
   request.keys.emplace_back("min_foreground", "0.1");
   cut(request);
   const std::string pixels = DatasetFolder(request.dataset).open_source(0).whole().packed();

@@ -113,16 +113,22 @@ TEST_CASE("an image in two classes is a warning and one group") {
   CHECK_THAT(warnings[0], Contains("two classes") && Contains("class1/copy.png"));
 }
 
-TEST_CASE("splits that the labels state are kept, and copies across them are a warning") {
+TEST_CASE("splits that the labels state are kept, but copies of test images join the test") {
   const TempDir dir;
   test::write_image_set(dir / "images/train", 2, 2, 64, 64);
   fs::copy(dir / "images/train", dir / "images/test", fs::copy_options::recursive);
+  const DataRequest request{
+      {dir / "images"}, "", {{"labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"}}};
+  CHECK_THROWS_WITH(prepare_data(request, dir / "model"), Contains("no other image is left"));
+  for (const char* name : {"class0/1.png", "class1/1.png"}) fs::remove(dir / "images/test" / name);
   const Transcript told;
-  const PreparedData data = prepare_data(
-      {{dir / "images"}, "", {{"labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"}}}, dir / "model");
-  CHECK(data.folder->catalog().splits().size() == 2);
+  const PreparedData data = prepare_data(request, dir / "model");
+  const auto splits = splits_of(data);
+  CHECK(splits.at("train/class0/0.png") == "test");
+  CHECK(splits.at("train/class0/1.png") == "train");
   CHECK(data.group_names.size() == 4);
-  CHECK_THAT(join(told.texts(Event::Kind::warning), "\n"), Contains("different splits"));
+  CHECK_THAT(join(told.texts(Event::Kind::warning), "\n"),
+             Contains("2 images went to the held-out"));
 }
 
 TEST_CASE("the survey finds the test folder, and the model's recipe repeats its cut") {
