@@ -13,9 +13,10 @@
 #include "libfrag/base/events.h"
 #include "libfrag/base/json.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/folder.h"
 #include "libfrag/ingest/cut/tell_skipped.h"
 #include "libfrag/ingest/recipe_options.h"
-#include "libfrag/ingest/survey/given_images.h"
+#include "libfrag/ingest/survey/surveyed_folder.h"
 #include "tools/commands.h"
 
 namespace frag {
@@ -116,6 +117,9 @@ void run(const UpdateArguments& arguments) {
   UpdateResult result = update(options);
   std::vector<std::string>& notes = result.cut.notes;
   notes.insert(notes.end(), images.notes().begin(), images.notes().end());
+  notes.append_range(notes_on_later_layout(
+      images.folder(), DatasetFolder(options.dataset, EvenIfWithdrawn()).catalog().recipe(), {},
+      {.has_groups = !options.groups.empty()}));
   tell_skipped(result.cut.skipped, result.cut.notices);
   tell_notes(notes, result.cut.notices);
   if (arguments.json) {

@@ -32,6 +32,7 @@ class Checker {
 
   AuditReport run() {
     read_all();
+    tell_blanks_apart();
     const ViewPairs found = find_same_views(sketches_);
     AuditReport report = audit_split(items_, folder_.catalog().splits(), alike_pairs(found));
     if (folder_.catalog().anonymous()) {  // names are hashes, in which digits mean nothing
@@ -87,6 +88,17 @@ class Checker {
                 read_metadata(folder_.read_source(i), folder_.catalog().sources()[i].file.name);
           progress.add(1);
         });
+  }
+
+  // As in a cut, they are no copies of each other.
+  void tell_blanks_apart() {
+    std::set<std::string> blank;
+    for (std::size_t i = 0; i < sketches_.size(); ++i) {
+      if (sketches_[i].is_blank()) blank.insert(items_[sketched_[i]].pixels);
+    }
+    for (AuditItem& item : items_) {
+      if (blank.contains(item.pixels)) item.pixels = item.sha256 = item.name;
+    }
   }
 
   bool is_across(const ViewPair& pair) const {

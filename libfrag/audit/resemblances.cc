@@ -28,6 +28,7 @@ Resemblances find_resemblances(std::span<const ComparedSource> sources, const Fi
     const Fingerprint* print = prints.find(sources[i].pixels, parts);
     if (parts.appearance)
       found.appearances.push_back(print != nullptr ? *print->appearance : Appearance());
+    if (print != nullptr && print->sketch && print->sketch->is_blank()) continue;
     if (const std::uint32_t first = first_of.emplace(sources[i].pixels, i).first->second;
         first != i) {
       found.copies.emplace_back(first, i);

@@ -24,7 +24,7 @@ enum class Sought {
 };
 
 struct Resemblances {
-  // Of sources with equal pixels, each is paired with the first.
+  // Of sources with equal pixels, each is paired with the first, unless they are blank.
   std::vector<SourcePair> copies;
   std::vector<SourcePair> overlaps{};     // other pairs that show the same place, at any angle
   std::vector<Appearance> appearances{};  // by source, ranked; empty if only copies are sought

@@ -188,12 +188,6 @@ std::vector<LabelRow> rows_of_table(const std::filesystem::path& images, const s
   return std::move(all.rows);
 }
 
-bool states_all_specimens(const SourceScan& scan, const LabelRule& rule) {
-  return !rule.table.empty() && std::ranges::all_of(scan.files, [](const LabelledFile& one) {
-    return one.group.has_value();
-  });
-}
-
 bool is_table_of_images(const std::filesystem::path& file) try {
   const std::vector<std::string> titles = titles_of_table(read_file(file, kMaxTableBytes));
   return std::ranges::count(titles, column_key(kNotUsed), column_key) > 0;

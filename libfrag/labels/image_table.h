@@ -40,9 +40,6 @@ std::string note_on_other_keys(const SourceScan& scan, const Recipe& recipe);
 // All rows of a table of images, whether they are used or not. Errors as parse_label_table().
 std::vector<LabelRow> rows_of_table(const std::filesystem::path& images, const std::string& table);
 
-// Then none are sought, even if each image is a specimen of its own.
-bool states_all_specimens(const SourceScan& scan, const LabelRule& rule);
-
 // Whether the file has the column kNotUsed. False if it cannot be read.
 bool is_table_of_images(const std::filesystem::path& file);
 

@@ -6,6 +6,7 @@
 // The result depends only on the images and their order, not on the machine or its cores.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <span>
@@ -21,6 +22,11 @@ namespace frag {
 struct Sketch {
   View view;
   Outline outline;
+
+  // Of one colour. Such images are equal without showing one specimen.
+  bool is_blank() const {
+    return outline.norm == 0 && std::ranges::all_of(view.contrast, std::logical_not());
+  }
 };
 // Pure and thread-safe. Takes about 1 ns per pixel and 1 ms.
 Sketch sketch_of(const Image& image);

@@ -51,6 +51,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
+fs::path file_beside(const fs::path& dataset, const char* ending) {
+  return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ending;
+}
+
 // The dataset's own recipe if there is one, with what the options say about the dataset.
 Recipe recipe_of(const CutOptions& options, const DatasetFolder* old) {
   if (old == nullptr) return options.recipe;
@@ -363,7 +367,7 @@ class Cutter {
     const auto regroup = [&](const Tables& tables, StatedSplits& stated) {
       const SpecimenSearch& search = *options_.search;
       groups = find_groups(tables, builder_.originals(),
-                           {.has_table = !options_.groups.empty(),
+                           {.listed = builder_.listed(),
                             .scan = &scan_,
                             .has_history = search.has_history,
                             .independent = search.independent,
@@ -373,7 +377,7 @@ class Cutter {
       // Splits that an earlier cut has drawn give way to the groups.
       if (revision_ && !states_splits() && recipe_.labels.from != LabelsFrom::set)
         return partition_of(groups->united);
-      return reconcile_splits(recipe_, search.asks, stated, *groups);
+      return reconcile_splits(tables, search.asks, stated, *groups);
     };
     const auto draws_by_guess = [&] {
       return groups && groups->are_guessed() && options_.search->unites && !revision_ &&
@@ -420,9 +424,13 @@ class Cutter {
   Tables revise(SourceChanges& changes) {
     std::vector<ExaminedSource> next = revision_->settle();
     if (!update_->as_cut) {
-      Arrivals placed = place_arrivals(
-          *old_, revision_->as_next(next),
-          {options_.images, scan_, !options_.groups.empty(), !update_->only_adds}, comparison_);
+      Arrivals placed = place_arrivals(*old_, revision_->as_next(next),
+                                       {.images = options_.images,
+                                        .scan = scan_,
+                                        .has_table_of_groups = !options_.groups.empty(),
+                                        .follows_moves = !update_->only_adds,
+                                        .is_literal = update_->is_literal},
+                                       comparison_);
       for (const std::string& text : placed.notes) note(text);
       builder_.unite(std::move(placed.ties));
     }
@@ -541,15 +549,15 @@ class Cutter {
 }  // namespace
 
 fs::path report_file_of(const fs::path& dataset) {
-  return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ".report.csv";
+  return file_beside(dataset, ".report.csv");
 }
 
 fs::path groups_file_of(const fs::path& dataset) {
-  return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ".groups.csv";
+  return file_beside(dataset, ".groups.csv");
 }
 
 fs::path key_file_of(const fs::path& dataset) {
-  return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ".key.csv";
+  return file_beside(dataset, ".key.csv");
 }
 
 CutResult cut(const CutOptions& options) {
@@ -565,8 +573,10 @@ CutResult cut(const CutOptions& options) {
   if (old == nullptr) return Cutter(options).make_dataset();
   CutOptions adopted = adopt(options, *old);
   adopted.search.reset();  // the new images follow the groups of the dataset
-  const UpdateOptions adding{
-      .images = options.images, .dataset = options.dataset, .only_adds = true};
+  const UpdateOptions adding{.images = options.images,
+                             .dataset = options.dataset,
+                             .only_adds = true,
+                             .is_literal = !options.search};
   return Cutter(adopted, old.get(), &adding).make_version().cut;
 }
 

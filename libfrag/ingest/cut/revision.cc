@@ -282,12 +282,21 @@ void Revision::keep_splits(std::vector<ExaminedSource>& next) {
   if (options_.as_cut && std::ranges::any_of(next, [](const auto& one) { return !!one.split; }))
     return;
   const std::vector<SplitShare> drawn = parse_split(dataset_.catalog().recipe().split);
+  // The copy of a test image has followed it, whatever its own folder says.
+  std::set<std::string_view> confirmed;  // groups
+  for (std::size_t i = 0; i < next.size(); ++i) {
+    if (origins_[i] != nullptr && next[i].split == origins_[i]->source.row.split &&
+        next[i].split != "train")
+      confirmed.insert(origins_[i]->source.row.group);
+  }
   std::vector<std::string> overruled;
   for (std::size_t i = 0; i < next.size(); ++i) {
     if (origins_[i] == nullptr) continue;
     const std::string& split = origins_[i]->source.row.split;
     if (options_.as_cut && std::ranges::count(drawn, split, &SplitShare::name) == 0) continue;
-    if (next[i].split.value_or(split) != split) overruled.push_back(names_[i]);
+    if (next[i].split.value_or(split) != split &&
+        !confirmed.contains(origins_[i]->source.row.group))
+      overruled.push_back(names_[i]);
     next[i].split = split;
   }
   if (overruled.empty()) return;

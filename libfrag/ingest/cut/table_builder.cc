@@ -217,7 +217,7 @@ Tables TableBuilder::finish(const Regroup& regroup) {
   labels->seal();
   tables_.labels = labels;
   unite_groups(tables_.sources, ties_);
-  if (group_table_) group_table_->apply(tables_, originals());
+  if (group_table_) listed_ = group_table_->apply(tables_, originals());
   if (regroup) unite_groups(tables_.sources, pairs_of(regroup(tables_, stated)));
   if (!tables_.parent.empty()) {
     require_one_split_per_group(stated);

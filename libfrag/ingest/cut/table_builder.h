@@ -59,8 +59,10 @@ class TableBuilder {
   // Gets the tables before their split, and returns the sources that belong together.
   using Regroup = std::function<Partition(const Tables&, StatedSplits&)>;
   // Numbers the classes and assigns a split to every source. Errc::bad_input if there are too few
-  // groups, or if one would lie in two splits. Afterwards, use only the next two functions.
+  // groups, or if one would lie in two splits. Afterwards, use only the next three functions.
   Tables finish(const Regroup& regroup = {});
+  // As GroupTable::apply() has returned it; empty without a table.
+  const std::vector<bool>& listed() const { return listed_; }
   // The original names and groups of an anonymous dataset, by their hashes; otherwise empty.
   const std::map<std::string, std::string>& originals() const;
   // Writes the key file of an anonymous dataset.
@@ -80,6 +82,7 @@ class TableBuilder {
   std::optional<Anonymiser> anonymiser_;
   std::vector<ExaminedSource> added_;
   std::vector<SourcePair> ties_;
+  std::vector<bool> listed_;
   std::map<std::string, std::uint32_t> numbers_;  // of classes, by name
   std::map<std::string, std::string> spellings_;  // of groups in the old dataset, by normal form
 };

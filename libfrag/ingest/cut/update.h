@@ -51,6 +51,7 @@ struct UpdateOptions {
   // For a cut into an existing dataset, whose folder of images may be another one. Files count by
   // their names alone, and Errc::usage names one that has moved or is another image now.
   bool only_adds = false;
+  bool is_literal = false;        // as in ArrivalRequest
   bool takes_companions = false;  // new files that look like thumbnails or masks
   // Called once the changes are known, before the dataset changes.
   std::function<void(const SourceChanges&)> show{};

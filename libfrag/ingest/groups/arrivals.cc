@@ -13,6 +13,7 @@
 #include "libfrag/ingest/groups/specimen_rule.h"
 #include "libfrag/ingest/read/group_rule.h"
 #include "libfrag/ingest/read/old_sources.h"
+#include "libfrag/ingest/survey/folder_levels.h"
 #include "libfrag/ingest/survey/partition.h"
 
 namespace frag {
@@ -36,6 +37,7 @@ class ArrivalPlacer {
 
   Arrivals run(Comparison& comparison) {
     read_stated_groups();
+    if (!request_.is_literal) require_no_test_folder();
     if (!request_.follows_moves) require_no_moves();
     const bool has_unstated =
         any_source([this](std::uint32_t i) { return arrives(i) && !stated_[i]; });
@@ -130,7 +132,7 @@ class ArrivalPlacer {
   // If the stored groups follow no rule, the new images may be the first to show the specimens.
   void tie_hidden(const Resemblances& similar) {
     const auto is_placed = [this](std::uint32_t i) {
-      return stated_[i] || !specimens_[i].name.empty() || (!next_[i].stored && next_[i].split);
+      return stated_[i] || !specimens_[i].name.empty();
     };
     if (similar.appearances.empty() || any_source(is_placed)) return;
     std::vector<std::string> units;
@@ -138,7 +140,47 @@ class ArrivalPlacer {
     const Partition copies = partition_of(unite_groups(units, similar.copies));
     const HiddenGroups hidden = find_hidden_groups(
         {units, classes(), columns_of_files(scan_, units)}, similar.appearances, copies, copies);
-    if (!hidden.taken.empty()) tie_equal(hidden.groups, [](std::uint32_t) { return true; });
+    if (hidden.taken.empty()) return;
+    std::map<std::uint32_t, std::uint32_t> first_of;  // by specimen, a stored source
+    std::set<std::uint32_t> divided;
+    for (std::uint32_t i = 0; i < next_.size(); ++i) {
+      if (!next_[i].stored) continue;
+      const NextSource& first = next_[first_of.emplace(hidden.groups[i], i).first->second];
+      if (first.split == next_[i].split || !divided.insert(hidden.groups[i]).second ||
+          divided.size() > 1)
+        continue;
+      notes_.push_back(
+          first.name + " and " + next_[i].name +
+          " seem to show one specimen, but lie in two splits; sources keep their splits, "
+          "because models may have seen them; to divide all images again, run frag cut --force");
+    }
+    // A stated split stands if the specimen is divided anyway.
+    std::vector<std::optional<std::uint32_t>> specimens(hidden.groups.begin(), hidden.groups.end());
+    for (std::uint32_t i = 0; i < next_.size(); ++i) {
+      if (!next_[i].stored && next_[i].split && divided.contains(hidden.groups[i]))
+        specimens[i].reset();
+    }
+    tie_equal(specimens, [](const auto& specimen) { return specimen.has_value(); });
+  }
+
+  // The labels of the dataset know nothing of such a folder, so its images would be learned.
+  void require_no_test_folder() const {
+    const auto is_in_test = [this](std::uint32_t i) {
+      return std::ranges::any_of(
+          std::filesystem::path(file_of_source(next_[i].name)).parent_path(),
+          [](const std::string& folder) { return split_of_folder(folder) == "test"; });
+    };
+    if (old_.catalog().recipe().split == "test") return;
+    for (std::uint32_t i = 0; i < next_.size(); ++i) {
+      if (next_[i].split || !is_in_test(i)) continue;
+      if (any_source([&](std::uint32_t k) { return next_[k].stored && is_in_test(k); })) return;
+      throw Error(
+          Errc::bad_input,
+          next_[i].name +
+              " seems to be a test image, but the labels of the dataset state no splits, so it "
+              "could be learned; nothing was changed. Cut all images again with frag cut --force; "
+              "if that folder is no split, add its images with frag cut --no-survey");
+    }
   }
 
   // The images of a set merely share their file.

@@ -26,9 +26,11 @@ struct ArrivalRequest {
   const SourceScan& scan;  // with the other columns of its table
   bool has_table_of_groups = false;
   bool follows_moves = true;
+  bool is_literal = false;  // the names of folders mean nothing
 };
 
-// Errc::bad_input names a source that would join two splits. Unless it `follows_moves`, Errc::usage
+// Errc::bad_input names a source that would join two splits, or that lies in a test folder
+// which the labels do not know. Unless it `follows_moves`, Errc::usage
 // names a new source that is a stored one whose file has moved.
 Arrivals place_arrivals(const DatasetFolder& old, const std::vector<NextSource>& next,
                         const ArrivalRequest& request, Comparison& comparison);

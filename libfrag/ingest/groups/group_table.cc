@@ -32,12 +32,9 @@ void unite_groups(SourceTable& sources, std::span<const SourcePair> pairs) {
 
 std::string table_of_groups(const std::vector<std::string>& names,
                             const std::vector<std::string>& groups) {
-  std::map<std::string, std::uint32_t> members;
-  for (const std::string& group : groups) ++members[group];
   std::string csv = "source,group\n";
-  for (std::size_t i = 0; i < names.size(); ++i) {
-    if (members[groups[i]] > 1) csv += csv_cell(names[i]) + "," + csv_cell(groups[i]) + "\n";
-  }
+  for (std::size_t i = 0; i < names.size(); ++i)
+    csv += csv_cell(names[i]) + "," + csv_cell(groups[i]) + "\n";
   return csv;
 }
 
@@ -100,7 +97,8 @@ void GroupTable::tell_unmatched(const std::set<std::int64_t>& matched) const {
                   {{"rows", names.size()}}});
 }
 
-void GroupTable::apply(Tables& tables, const std::map<std::string, std::string>& originals) const {
+std::vector<bool> GroupTable::apply(Tables& tables,
+                                    const std::map<std::string, std::string>& originals) const {
   const bool is_literal = tables.decoder < Decoder::v3;
   std::vector<std::string> files;
   for (std::uint32_t i = 0; i < tables.sources.size() && !is_literal; ++i)
@@ -125,17 +123,33 @@ void GroupTable::apply(Tables& tables, const std::map<std::string, std::string>&
   };
   std::vector<SourcePair> pairs;
   std::map<std::string, std::uint32_t> first_of;  // by the table's group
+  std::vector<bool> has_row(tables.sources.size());
+  // By present group: its first listed source, and the group that the table gives to that.
+  std::map<std::string_view, std::pair<std::string, std::string>> listed_of;
+  std::string divided;
   for (std::uint32_t i = 0; i < tables.sources.size(); ++i) {
     const std::string name(tables.sources.name(i));
     auto listed = group_of(name);
     if (const auto original = originals.find(name); !listed && original != originals.end())
       listed = group_of(original->second);
-    if (listed) pairs.emplace_back(first_of.emplace(*listed, i).first->second, i);
+    if (!listed) continue;
+    has_row[i] = true;
+    pairs.emplace_back(first_of.emplace(*listed, i).first->second, i);
+    const auto& [other, its] =
+        listed_of.try_emplace(tables.sources.group(i), name, *listed).first->second;
+    if (its != *listed && divided.empty()) divided = other + " and " + name;
   }
   if (pairs.empty() && !as_written_.empty())
     throw Error(Errc::bad_input, file_ + " names none of the dataset's sources");
   tell_unmatched(matched);
+  if (!divided.empty()) {
+    tell_note_once(
+        file_ + " separates " + divided +
+        ", but they are in one group, and such a table only joins groups; to replace the "
+        "groups of a dataset, cut it again with --force");
+  }
   unite_groups(tables.sources, pairs);
+  return has_row;
 }
 
 }  // namespace frag

@@ -29,7 +29,7 @@ namespace frag {
 // As unite_groups() for names, but in the table itself.
 void unite_groups(SourceTable& sources, std::span<const SourcePair> pairs);
 
-// The groups with several sources, as such a table. `names` and `groups` have an entry per source.
+// Such a table, with a row for every source. `names` and `groups` have an entry per source.
 std::string table_of_groups(const std::vector<std::string>& names,
                             const std::vector<std::string>& groups);
 
@@ -41,8 +41,9 @@ class GroupTable {
   // Unites the groups of the sources that the table puts into one group; other sources keep theirs.
   // `originals` maps the names of an anonymous dataset to those in the table. Rows that fit no
   // source get a note, and no more, because copies may have been deleted since; Errc::bad_input if
-  // none fits.
-  void apply(Tables& tables, const std::map<std::string, std::string>& originals = {}) const;
+  // none fits. Returns for each source whether the table gives it a group.
+  std::vector<bool> apply(Tables& tables,
+                          const std::map<std::string, std::string>& originals = {}) const;
 
  private:
   // By the names of files, for a dataset of decoder 3 or later.

@@ -9,7 +9,6 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/ingest/groups/specimen_rule.h"
 #include "libfrag/ingest/read/old_sources.h"
-#include "libfrag/labels/image_table.h"
 #include "libfrag/labels/label_history.h"
 
 namespace frag {
@@ -17,13 +16,36 @@ namespace {
 
 using SourceNames = std::vector<std::string>;  // a text per source
 
-// Groups of copies are named after a file. The user's have other names, unless a rule states them.
-bool are_stated(const Tables& tables, bool has_names, const SourceNames& given,
-                const SourceNames& plain) {
-  if (!has_names) return partition_of(given) != partition_of(plain);
+// By source, whether the user has said which specimen it shows. Found groups are named after a
+// file. The user's have other names, unless a rule or a table states them.
+std::vector<bool> stated_sources(const Tables& tables, const GroupRequest& request, bool has_names,
+                                 const SourceNames& given, const SourceNames& plain) {
+  std::vector<bool> stated(given.size(), has_names ? !tables.recipe.group.empty()
+                                                   : partition_of(given) != partition_of(plain));
   const std::set<std::string> files(plain.begin(), plain.end());
-  return !tables.recipe.group.empty() ||
-         std::ranges::any_of(given, [&](const std::string& name) { return !files.contains(name); });
+  std::set<std::string_view> named;  // files to which the labels give a group
+  for (std::size_t i = 0; request.scan != nullptr && i < request.scan->files.size(); ++i) {
+    if (request.scan->files[i].group) named.insert(request.scan->files[i].name);
+  }
+  for (std::size_t i = 0; i < given.size() && has_names; ++i) {
+    if (!files.contains(given[i]) || named.contains(plain[i]) ||
+        (!request.listed.empty() && request.listed[i]))
+      stated[i] = true;
+  }
+  return stated;
+}
+
+// Found groups never join stated ones: their other sources go with the first stated one.
+std::vector<SourcePair> pairs_beyond(const std::vector<bool>& stated, const Partition& found) {
+  Partition leader = found;
+  for (std::uint32_t i = 0; i < found.size(); ++i) {
+    if (stated[i] && !stated[leader[found[i]]]) leader[found[i]] = i;
+  }
+  std::vector<SourcePair> pairs;
+  for (std::uint32_t i = 0; i < found.size(); ++i) {
+    if (!stated[i]) pairs.emplace_back(leader[found[i]], i);
+  }
+  return pairs;
 }
 
 // Whether most sources lie in groups of several `units`.
@@ -51,7 +73,8 @@ void follow_earlier(const std::vector<SourcePair>& earlier, SourceGroups& groups
 
 // `plain` are the groups that the sources have if the user states none.
 void infer_groups(const Tables& tables, const GroupRequest& request, const SourceNames& plain,
-                  const Resemblances& similar, SourceGroups& groups) {
+                  const std::vector<bool>& stated, const Resemblances& similar,
+                  SourceGroups& groups) {
   NamedColumns columns;
   if (request.scan != nullptr) {
     columns = columns_of_files(*request.scan, groups.names | std::views::transform(file_of_source) |
@@ -65,15 +88,16 @@ void infer_groups(const Tables& tables, const GroupRequest& request, const Sourc
   const Partition classes =
       partition_by(plain.size(), [&](std::uint32_t i) { return classes_of(tables.sources[i]); });
   groups.overlaps = similar.overlaps;
-  groups.hidden = find_hidden_groups(
-      {plain, classes, columns}, similar.appearances, partition_of(groups.with_copies),
-      partition_of(unite_groups(groups.with_copies, groups.overlaps)));
-  groups.united = unite_groups(groups.given, pairs_of(groups.hidden.groups));
-  follow_earlier(request.earlier.pairs_in(tables, groups.names, columns), groups);
-  groups.are_unknown =
-      (std::ranges::all_of(groups.hidden.taken, &GroupEvidence::may_be_splits) &&
-       !groups.hidden.follows_earlier) ||
-      !places_most(partition_of(groups.united), partition_of(unite_groups(plain, groups.copies)));
+  const Partition copies = partition_of(unite_groups(plain, groups.copies));
+  groups.hidden =
+      find_hidden_groups({plain, classes, columns}, similar.appearances, copies,
+                         partition_of(unite_groups(groups.with_copies, groups.overlaps)));
+  groups.united = unite_groups(groups.with_copies, pairs_beyond(stated, groups.hidden.groups));
+  const bool has_stated = std::ranges::contains(stated, true);
+  if (!has_stated) follow_earlier(request.earlier.pairs_in(tables, groups.names, columns), groups);
+  groups.are_unknown = (std::ranges::all_of(groups.hidden.taken, &GroupEvidence::may_be_splits) &&
+                        !groups.hidden.follows_earlier && !has_stated) ||
+                       !places_most(partition_of(groups.united), copies);
 }
 
 std::string with_count(const GroupEvidence& evidence) {
@@ -196,28 +220,33 @@ SourceGroups find_groups(const Tables& tables, const std::map<std::string, std::
     plain.push_back(normal_form(rule.from == LabelsFrom::set ? name : file_of_source(name)));
     compared.push_back({name, row.pixels, row.class_number});
   }
-  const bool has_names = !tables.anonymous || !originals.empty();
-  const bool are_given = request.has_table || are_stated(tables, has_names, groups.given, plain);
-  const bool are_listed = request.scan != nullptr && states_all_specimens(*request.scan, rule);
-  groups.sought = are_given                           ? Sought::copies
-                  : request.independent || are_listed ? Sought::turned_copies
-                                                      : Sought::overlaps;
+  const std::vector<bool> stated =
+      stated_sources(tables, request, !tables.anonymous || !originals.empty(), groups.given, plain);
+  const bool has_stated = std::ranges::contains(stated, true) || !request.listed.empty();
+  // A dataset that is already cut has had its search.
+  const bool is_settled = has_stated && (request.scan == nullptr || request.independent ||
+                                         !std::ranges::contains(stated, false));
+  groups.sought = is_settled            ? Sought::copies
+                  : request.independent ? Sought::turned_copies
+                                        : Sought::overlaps;
   std::vector<std::string> notes;
   const Resemblances similar = comparison.compare(compared, groups.sought, notes);
   groups.copies = similar.copies;
   groups.united = groups.with_copies = unite_groups(groups.given, groups.copies);
   const SourceNames files_with_copies = unite_groups(plain, groups.copies);
   groups.given_join = !refines(partition_of(groups.given), partition_of(files_with_copies));
-  if (groups.sought == Sought::overlaps && groups.given_join) {
+  if (groups.sought == Sought::overlaps && groups.given_join && !has_stated) {
     groups.are_unknown =
         !places_most(partition_of(groups.united),
                      partition_of(unite_groups(files_with_copies, similar.overlaps)));
   } else if (groups.sought == Sought::overlaps) {
-    infer_groups(tables, request, plain, similar, groups);
+    infer_groups(tables, request, plain, stated, similar, groups);
   }
 
-  if (are_given || are_listed || groups.given_join) {
-    groups.origin = origin_of_stated(tables.recipe, request.has_table);
+  if (has_stated || groups.given_join) {
+    groups.origin = origin_of_stated(tables.recipe, !request.listed.empty());
+    if (groups.are_guessed())
+      groups.origin += ", and for the other images " + evidence_for(groups.hidden);
   } else {
     explain_unstated(groups);
   }

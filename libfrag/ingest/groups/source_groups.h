@@ -14,8 +14,8 @@
 namespace frag {
 
 struct GroupRequest {
-  bool has_table = false;            // a GroupTable has been applied
-  const SourceScan* scan = nullptr;  // its other columns may name specimens
+  std::vector<bool> listed{};        // by source, if a GroupTable has been applied: it has a row
+  const SourceScan* scan = nullptr;  // of a cut; its other columns may name specimens
   bool has_history = false;          // but not kHistoryColumns
   bool independent = false;          // the user says that only copies belong together
   EarlierGroups earlier{};

@@ -2,6 +2,7 @@
 #include "libfrag/ingest/split/found_groups.h"
 
 #include <algorithm>
+#include <format>
 #include <map>
 #include <set>
 #include <tuple>
@@ -49,6 +50,15 @@ std::size_t move_to_held_out(const Partition& parts, StatedSplits& stated) {
   return moved;
 }
 
+// Another table may hold the user's corrections, so this one then gets a number. Returns its name.
+std::string write_beside_others(const std::filesystem::path& wanted, const std::string& text) {
+  std::filesystem::path file = wanted;
+  for (int number = 2; exists(file) && read_file(file) != text; ++number)
+    file.replace_filename(std::format("{}-{}.csv", wanted.stem().string(), number));
+  write_file_atomic(file, text);
+  return file;
+}
+
 Notice::Answer answer_by_image() {
   return {"each image is a specimen of its own", {{"group", "(.*)"}}};
 }
@@ -62,7 +72,7 @@ Notice::Answer answer_by_new_split(const Recipe& recipe) {
 
 }  // namespace
 
-Partition reconcile_splits(const Recipe& recipe, bool asks, StatedSplits& stated,
+Partition reconcile_splits(const Tables& tables, bool asks, StatedSplits& stated,
                            SourceGroups& groups) {
   const Partition given = partition_of(groups.given), copies = partition_of(groups.with_copies),
                   found = partition_of(groups.united);
@@ -70,12 +80,20 @@ Partition reconcile_splits(const Recipe& recipe, bool asks, StatedSplits& stated
   if (const auto pair = pair_across(copies, stated)) {
     const std::string problem =
         "copies lie in several splits, for example " + text_of(*pair, groups, stated);
-    const bool had_train = std::ranges::contains(stated, "train");
+    const auto learned_classes = [&] {
+      std::set<std::uint32_t> classes;
+      for (std::size_t i = 0; i < stated.size(); ++i) {
+        if (stated[i].value_or("train") == "train")
+          classes.insert_range(classes_of(tables.sources[i]));
+      }
+      return classes;
+    };
+    const std::set<std::uint32_t> before = learned_classes();
     const std::size_t moved = move_to_held_out(copies, stated);
-    if (had_train && !std::ranges::contains(stated, "train")) {
+    if (learned_classes() != before) {
       Notice question("specimens_in_two_splits",
-                      problem + ", and no other image is left to train on");
-      if (asks) question.answers = {answer_by_new_split(recipe)};
+                      problem + ", and of some class no other image is left to train on");
+      if (asks) question.answers = {answer_by_new_split(tables.recipe)};
       throw Error(Errc::bad_input, question);
     }
     groups.warnings.push_back(Notice{"copies_in_two_splits",
@@ -91,7 +109,7 @@ Partition reconcile_splits(const Recipe& recipe, bool asks, StatedSplits& stated
                    text_of(*pair, groups, stated) + ", so a test would promise too much");
   if (asks) {
     doubt.statement += "; the specimens are " + groups.origin;
-    doubt.answers = {answer_by_new_split(recipe), answer_by_image()};
+    doubt.answers = {answer_by_new_split(tables.recipe), answer_by_image()};
     throw Error(Errc::bad_input, doubt);
   }
   doubt.remedy.words = "the splits stay as you have stated them";
@@ -119,14 +137,14 @@ void require_classes_in_splits(const Tables& tables, const SourceGroups& groups,
     for (const SplitShare& split : splits) {
       if ((split.name != "train" && split.name != "test") || spread.splits.contains(split.name))
         continue;
-      if (!exists(table)) write_file_atomic(table, table_of_groups(groups.names, groups.united));
-      ask_about_groups("the class " + in_quotes(tables.classes[number]) +
-                           " would be missing from " + split.name + ", because its " +
-                           count_of(spread.images.size(), "image") + " seem to show only " +
-                           count_of(spread.specimens.size(), "specimen"),
-                       groups,
-                       {{"the specimens in this table are right, or you have corrected them there",
-                         {{"groups", table.string()}}}});
+      ask_about_groups(
+          "the class " + in_quotes(tables.classes[number]) + " would be missing from " +
+              split.name + ", because its " + count_of(spread.images.size(), "image") +
+              " seem to show only " + count_of(spread.specimens.size(), "specimen"),
+          groups,
+          {{"the specimens in this table are right, or you have corrected them there",
+            {{"groups",
+              write_beside_others(table, table_of_groups(groups.names, groups.united))}}}});
     }
   }
 }

@@ -18,12 +18,11 @@ using StatedSplits = std::vector<std::optional<std::string>>;  // by source
 // Returns the groups that agree with the splits which the labels state. Copies of a test image move
 // to the test, with a note in `groups`. A specimen in several splits is a question
 // (Errc::bad_input) if it `asks`. Otherwise the splits stand, and `groups` gets a warning.
-Partition reconcile_splits(const Recipe& recipe, bool asks, StatedSplits& stated,
+Partition reconcile_splits(const Tables& tables, bool asks, StatedSplits& stated,
                            SourceGroups& groups);
 
 // Errc::bad_input with a question if a class is missing from train or test only because the groups
-// are guessed. One answer accepts them: it names the file `table`, which is written unless it
-// exists.
+// are guessed. One answer accepts them, so it writes them to `table`, or to a numbered namesake.
 void require_classes_in_splits(const Tables& tables, const SourceGroups& groups,
                                const std::filesystem::path& table);
 

@@ -216,6 +216,7 @@ class TableFinder {
       found.splits = lists.begin()->second + " and " + lists.rbegin()->second +
                      " seem to list the images of splits";
     found.unread = unread_;
+    found.unread_has_groups = unread_has_groups_;
     found.sources = run(others, "");
     return found;
   }
@@ -385,9 +386,11 @@ class TableFinder {
     } catch (const Error& error) {
       if (error.code() == Errc::interrupted) throw;
       // Most texts are no tables at all.
-      if (!file.starts_with("../") &&
-          (lower_extension(file) != ".txt" || !split_of_table(file).empty()))
+      if (!unread_has_groups_ && !file.starts_with("../") &&
+          (lower_extension(file) != ".txt" || !split_of_table(file).empty())) {
         unread_ = error.what();
+        unread_has_groups_ = !columns.empty() && roles_of(columns).index_of(ColumnRole::group);
+      }
       return {};
     }
     if (rows > 0 && columns.size() > 1) add_spelled(columns, rows);
@@ -492,6 +495,7 @@ class TableFinder {
   std::unordered_set<std::string> keys_;  // of the images' names
   SpelledImages spelled_;                 // once a table needs it
   std::vector<LabelSource> sources_;
+  bool unread_has_groups_ = false;
   std::string unread_;  // the error of the last table that could not be read
 };
 

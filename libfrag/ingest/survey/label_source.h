@@ -82,6 +82,7 @@ struct TableFindings {
   std::string of_groups{};            // a table that --groups can read
   std::vector<std::string> groups{};  // in that table, by image; empty if it has no row
   std::string unread{};               // the error of a table that cannot be read
+  bool unread_has_groups = false;     // its header has a column of specimens
   std::vector<LabelSource> sources{};
 };
 

@@ -110,7 +110,6 @@ class PixelSurveyor {
     for (std::size_t i = 0; i < files.size(); ++i) {
       throw_if_stopped();
       try {
-        if (!scope_.converts && needs_preparing(files[i])) continue;
         facts_.push_back(read_pixel_facts(files[i], recipe_, seeks_field && i % step == 0));
         if (i % step != 0) continue;
         ++searched_;

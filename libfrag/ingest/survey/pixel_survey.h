@@ -14,7 +14,6 @@ namespace frag {
 
 struct PixelScope {
   std::size_t images = 64;   // that are read
-  bool converts = true;      // vendor files are converted, and channel files joined, to read them
   bool blends_dyes = false;  // fragments may have at most three channels
   bool stretches = false;    // the levels tell nothing, so each image may get its own contrast
 };

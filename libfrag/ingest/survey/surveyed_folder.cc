@@ -72,9 +72,10 @@ void SurveyedFolder::survey_new(const FolderRequest& request) {
   }
   survey_.require_clear(request.command + options_text({}, keys_), request.command);
   // A stated split divides the images anew, whether their folders hold classes or masks.
-  std::erase_if(survey_.proposals, [this](const Proposal& one) {
-    return one.key == "expression" && recipe_.states("split");
-  });
+  if (recipe_.states("split") && std::erase_if(survey_.proposals, [](const Proposal& one) {
+                                   return one.key == "expression";
+                                 }) > 0)
+    notes_.emplace_back("the folders look like splits, but --split divides all images anew");
   keys = keys_;
   keys.append_range(survey_.keys());
   recipe_ = AskedRecipe(request.recipe, std::move(keys));
@@ -98,25 +99,32 @@ void SurveyedFolder::follow_dataset(const FolderRequest& request) {
   keys.append_range(stated);
   recipe_ = AskedRecipe(request.recipe, std::move(keys));
   if (!request.scope) return;
-
-  // A table may have joined the images since.
   std::erase_if(stated,
                 [](const KeyText& key) { return key.first != "group" && key.first != "split"; });
-  const FolderSurvey now =
-      survey_folder(images(), AskedRecipe::of_toml(to_toml(its)).with(stated),
-                    {.labels = {.masks = MaskSearch::never}, .unused = request.scope->unused});
-  if (!now.problem.empty()) {
-    notes_.push_back(
-        now.problem +
-        "; the dataset keeps its recipe; to act on that, cut all images again with --force");
+  notes_.append_range(notes_on_later_layout(images(), its, stated, *request.scope->unused));
+}
+
+std::vector<std::string> notes_on_later_layout(const std::filesystem::path& images,
+                                               const Recipe& its, std::span<const KeyText> stated,
+                                               const UnusedScope& scope) {
+  // A dataset's recipe has these keys also if its user has stated none of them.
+  Json keys = to_json(its);
+  const Json usual = to_json(Recipe());
+  for (const char* key : {"group", "split"}) {
+    if (keys[key] == usual[key]) keys.erase(key);
   }
+  const FolderSurvey now =
+      survey_folder(images, AskedRecipe::of_toml(keys_to_toml(keys)).with(stated),
+                    {.labels = {.masks = MaskSearch::never}, .unused = scope});
+  const std::string way_out =
+      "the dataset keeps its recipe; to act on that, cut all images again with --force";
+  std::vector<std::string> notes;
+  if (!now.problem.empty()) notes.push_back(now.problem + "; " + way_out);
   for (const Proposal& proposal : now.proposals) {
     if (proposal.key == "exclude") continue;  // see new_companions()
-    notes_.push_back(
-        proposal.evidence +
-        ", but the dataset keeps its recipe; to act on that, cut all images again with --force " +
-        proposal.option());
+    notes.push_back(proposal.evidence + ", but " + way_out + " " + proposal.option());
   }
+  return notes;
 }
 
 bool SurveyedFolder::has_chosen_splits() const {

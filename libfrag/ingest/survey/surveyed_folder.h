@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -28,6 +29,12 @@ struct FolderRequest {
 
 // For a plan, `request.dataset` is empty. Errc::usage if an archive is to be used in place.
 FolderRequest folder_request_of(const CutRequest& request);
+
+// What a survey would now choose or ask for the images of a dataset with the recipe `its`, for
+// example because a table of patients has joined them. Errors as survey_folder().
+std::vector<std::string> notes_on_later_layout(const std::filesystem::path& images,
+                                               const Recipe& its, std::span<const KeyText> stated,
+                                               const UnusedScope& scope);
 
 class SurveyedFolder {
  public:

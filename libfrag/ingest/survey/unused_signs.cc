@@ -151,6 +151,8 @@ class UnusedSigns {
         folders, [this](const std::string& name) { return classes_.contains(name); });
     if (are_classes && states("labels") && splits.size() > 1)
       found_.notes.push_back("the classes " + some_of(folders) + " look like splits");
+    if (!are_classes && states("split") && splits.contains("test"))
+      found_.notes.push_back("--split divides all images anew, also those in " + some_of(folders));
     if (states(are_classes ? "labels" : "split")) return;
     std::optional<Proposal> apart =
         states("split") ? std::nullopt : kept_apart(folders, splits, others);
@@ -284,6 +286,11 @@ class UnusedSigns {
     if (!lacks_groups && !lacks_splits) return;
     TableFindings tables = examine_tables(in_.path, names_, unused_tables(), classes_,
                                           in_.recipe.links == FolderLinks::all);
+    if (lacks_groups && tables.unread_has_groups) {
+      found_.problem = "a table seems to name the specimens, but cannot be read: " + tables.unread;
+      found_.readings = {{"group", "", "go on without the table"}};
+      return;
+    }
     if (!tables.unread.empty())
       found_.notes.push_back(
           "a table cannot be read, so any groups or splits in it are not used: " + tables.unread);

@@ -15,6 +15,7 @@
 #include "libfrag/dataset/provenance/model_record.h"
 #include "libfrag/dataset/user_record.h"
 #include "libfrag/dataset/withdrawn.h"
+#include "libfrag/ingest/cut/cut.h"
 #include "libfrag/ingest/cut/existing.h"
 #include "libfrag/ingest/cut/table_builder.h"
 #include "libfrag/ingest/read/examine.h"
@@ -313,6 +314,10 @@ class Withdrawer {
           "groups that --groups or a search for specimens has joined have one name; --images "
           "FOLDER takes them "
           "from your table instead");
+    }
+    if (const fs::path table = groups_file_of(options_.dataset); fs::exists(table)) {
+      notes.push_back("like your table of labels, " + table.string() +
+                      " and its numbered namesakes may still name these images; delete their rows");
     }
     for (const fs::path& version : damaged_)
       notes.push_back(version.string() + " is damaged, and was not searched for them; delete it");

@@ -28,7 +28,7 @@ shutil.copy(original, "planted/cells/copy-same.png")
 for name, pixels in copies.items():
     cv2.imwrite("planted/cells/copy-" + name, pixels)
 END
-frag cut planted two --tile 64 --angles 0 --split 50/50 >cut.out
+frag cut planted two --tile 64 --angles 0 --split 50/50 --no-survey >cut.out
 # Edit the table so that the copies are in test, and update its checksum.
 before=$(sha256sum <two/sources.jsonl | cut -c1-64)
 jq -c '.split = if .name | contains("copy-") then "test" else "train" end' two/sources.jsonl >table

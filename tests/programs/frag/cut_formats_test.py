@@ -56,7 +56,7 @@ def pages_are_sources(random):
     pages = [random.integers(0, 256, (64, 96), numpy.uint8) for _ in range(3)]
     for name in ("1.tif", "2.tif"):
         assert cv2.imwritemulti("pages/a/" + name, pages)
-    recipe = ["--tile", 32, "--overlap", 0, "--angles", 0, "--split", "50/50"]
+    recipe = ["--tile", 32, "--overlap", 0, "--angles", 0, "--split", "50/50", "--no-survey"]
     frag("cut", "pages", "all", *recipe)
     table = rows("all")
     names = [f"a/{n}.tif#{page}" for n in (1, 2) for page in range(3)]

@@ -67,8 +67,9 @@ expect 2 frag cut images d --anonymous; says "not anonymous"; says "leave out --
 # notes: only one class, shares that do not sum to 100, splits that miss their share; the report
 # lists files that are not images
 mkdir -p high; cp -r images high/smears; echo x >images/notes.txt
-expect 0 frag cut high deep --tile 64 --angles 0 --split 70/15
-says "note: all images are of one class"; says "add --survey"
+expect 0 frag cut high surveyed --tile 64 --angles 0; says "cells, fibres, network are the classes"
+expect 0 frag cut high deep --tile 64 --angles 0 --split 70/15 --no-survey
+says "note: all images are of one class"
 says "note: the shares 70/15 sum to 85"
 expect 0 frag cut images odd --tile 64 --angles 0 --split 90/10
 says "note: train/test have"; says "not 90.0/10.0 % as requested"

@@ -31,7 +31,10 @@ def with_overlaps():
         for slide in range(5):
             whole = texture([k, slide], 2 + k, edge=192)
             for left in 0, 64:
-                save(f"{name}/{(7 * slide + left) % 23}-{slide * left}.png", whole[:128, left:][:, :128])
+                save(
+                    f"{name}/{(7 * slide + left) % 23}-{slide * left}.png",
+                    whole[:128, left:][:, :128],
+                )
 
 
 def with_test_folder():
@@ -116,7 +119,8 @@ def table_of(dataset):
         return about["classes"][row["class"]]
 
     return {
-        name: (classes_of(row), row["group"], row["split"]) for name, row in sources(dataset).items()
+        name: (classes_of(row), row["group"], row["split"])
+        for name, row in sources(dataset).items()
     }
 
 

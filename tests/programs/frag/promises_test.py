@@ -181,9 +181,8 @@ def check_cutting_again():
         for number in range(2 * IMAGES):
             mice.add(number % MICE, mice.random.integers(0, 60 + number * 7 % 190, (64, 64)))
         again = "cut", "in", "d.frag", *RECIPE, "--force"
-        assert "found in the earlier dataset" in frag(*again, "--survey")[1]
+        assert "found in the earlier dataset" in program("frag", *again)
         assert len({row["group"] for row in rows().values()}) == MICE
-        assert "to find them again, cut with --force --survey" in frag(*again)[1]
 
 
 def check_corrected_column():

@@ -85,7 +85,9 @@ def check_specimens_across_folders():
     assert divided == {"--split 70/15/15": 0, "--group '(.*)'": 12}
 
     # Splits that the user has stated stand, and such a dataset can still be updated.
-    said = json.loads(cut("--json", "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/", to="own.frag"))
+    said = json.loads(
+        cut("--json", "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/", to="own.frag")
+    )
     assert "lie in several splits" in str(said["notes"]), said
     assert all(name.startswith(row["split"]) for name, row in sources("own.frag").items())
     assert json.loads(program("frag", "update", "in", "own.frag", "--json"))["unchanged"] == 48
@@ -97,6 +99,63 @@ def check_specimens_across_a_table():
         rows.append(f"{file[3:]},{CLASSES[p % 2]},{'test' if '_d' in file else 'train'}")
     write("in/labels.csv", "\n".join(["file,label,split", *rows]))
     assert [len(divided_patients()) for _ in answers_to(cut(status=3))] == [0, 12]
+
+
+def check_a_second_question_has_its_own_table():
+    patients(BY_NAME, [0, 2, 4, 6])
+    patients(BY_NAME, [1], range(6))
+    cut(status=3)
+    first = Path("d.frag.groups.csv").read_text()
+    patients(BY_NAME, [8, 10])
+    assert next(answers_to(cut(status=3))) == "--groups d.frag.groups-2.csv"
+    assert not divided_patients() and Path("d.frag.groups.csv").read_text() == first
+
+
+def check_groups_that_are_stated_in_part():
+    files = patients(BY_NAME)
+
+    def state(*names):
+        rows = (f"{file[3:]},{names[p]}" for file, p in files.items() if p < len(names))
+        write("some.csv", "\n".join(["source,group", *rows]))
+
+    state("A", "B", "A")
+    cut("--groups", "some.csv")
+    assert not divided_patients() and len(parts("d.frag")) == 11
+    state("A", "B", "C")
+    command = os.path.join(BIN, "frag"), "cut", "in", "d.frag", "--groups", "some.csv"
+    assert "only joins groups" in subprocess.run(command, capture_output=True, text=True).stderr
+
+
+def check_blank_images_join_no_patients():
+    patients(BY_NAME)
+    for p in range(12):
+        save(f"in/{CLASSES[p % 2]}/patient-{p}_z.png", Image.new("L", (128, 128), 255))
+    cut("--group", r"(patient-\d+)")
+    assert len(parts("d.frag")) == 12
+    program("frag", "check", "d.frag")
+
+
+def check_what_joins_the_folder_later():
+    strangers("in/{c}/{i}.png")
+    cut()
+    rows = (f"{name},P{i // 2}" for i, name in enumerate(sources("d.frag")))
+    write("in/patients.csv", "\n".join(["file,patient", *rows]))
+    ways = ("cut", "in", "d.frag"), ("update", "in", "d.frag")
+    for way in ways:
+        assert "patients.csv" in str(json.loads(program("frag", *way, "--json"))["notes"]), way
+    strangers("in/test/{c}/{i}.png", 2, seed=1)
+    for way in ways:
+        assert "seems to be a test image" in program("frag", *way, status=3), way
+    cut("--no-survey")
+    assert len(sources("d.frag")) == 20
+
+
+def check_arrivals_across_folders():
+    patients("in/train/{c}/patient-{p}_{f}.png", range(8), [0])
+    patients("in/test/{c}/patient-{p}_{f}.png", range(8, 12), [0])
+    cut()
+    patients("in/train/{c}/patient-{p}_{f}.png", fields=[1, 2, 3])
+    assert "would join two splits" in program("frag", "update", "in", "d.frag", status=3)
 
 
 def check_repeated_cut():
@@ -178,7 +237,9 @@ def check_kills():
     for steps in itertools.count(1):
         shutil.rmtree("out", ignore_errors=True)
         os.mkdir("out")
-        process = brakes.start_stopped(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        process = brakes.start_stopped(
+            command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL
+        )
         with process, brakes.Brake(process, "out") as brake:
             for _ in range(steps):
                 brake.go()

@@ -105,10 +105,12 @@ def check_a_damaged_table_is_named() -> None:
     put("im/README.txt", b'Gels of 2020.\nThey are 5", or "about, that\n')
     assert "cannot be read" not in frag("plan", "im", *RECIPE)
     put("im/patients.csv", b'path,patient\na/0.png,"p0\nb/1.png,p1\n')
-    said = frag("plan", "im", *RECIPE)
-    assert "so any groups in it are not used: patients.csv" in said, said
+    said = frag("plan", "im", *RECIPE, status=3)
+    assert "seems to name the specimens, but cannot be read: patients.csv" in said, said
+    assert "are not used: patients.csv" in frag("plan", "im", *RECIPE, "--group", "")
+    os.remove("im/patients.csv")
     put("im/train.txt", b'a/0.png,a\n"b/1.png,b\n')
-    assert "so any splits in it are not used: train.txt" in frag("plan", "im", *RECIPE)
+    assert "so any groups or splits in it are not used: train.txt" in frag("plan", "im", *RECIPE)
 
 
 def jpeg_with_restarts(blocks: int) -> bytes:

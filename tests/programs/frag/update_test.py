@@ -111,6 +111,8 @@ def check_changes_are_shown_first_and_nothing_leaves_unasked():
 def check_only_changed_files_are_read_again():
     folders()
     first = id_of("d")
+    assert update("im", "d")["unread_files"] == 12
+    os.remove("d.checked")
     assert update("im", "d")["unread_files"] == 0
     assert update("im", "d")["unread_files"] == 12 and id_of("d") == first
     times = os.stat("im/a/0.png")

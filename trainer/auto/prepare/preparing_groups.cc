@@ -73,11 +73,11 @@ std::vector<std::uint32_t> numbers_of(const SourceNames& groups) {
 
 SourceGroups find_groups_of_dataset(const DatasetFolder& folder, const DataRequest& request) {
   Tables tables = folder.read_tables();
-  if (!request.groups.empty()) GroupTable(request.groups).apply(tables);
+  std::vector<bool> listed;
+  if (!request.groups.empty()) listed = GroupTable(request.groups).apply(tables);
   Comparison comparison(folder.path(), &folder);
-  SourceGroups groups = find_groups(
-      tables, {}, {.has_table = !request.groups.empty(), .independent = request.independent},
-      comparison);
+  SourceGroups groups =
+      find_groups(tables, {}, {.listed = listed, .independent = request.independent}, comparison);
   if (!warn_of_splits(tables.sources, groups.copies, "copies", groups))
     warn_of_splits(tables.sources, pairs_of(groups.hidden.groups), "images of one group", groups);
   return groups;
