@@ -32,8 +32,7 @@ constexpr Parameter kParameters[] = {
     {"keep", "Share of a hybrid window to keep from round to round (default: 0.75)"},
     {"holdout", "Share of each class's groups to set aside, as in 0.1 (default: 0)"},
     {"holdout-round",
-     "Round that selects the groups to set aside; keep it constant to set the same groups aside in "
-     "every round (default: --round)"},
+     "Number that selects the groups to set aside; another sets others aside (default: 0)"},
     {"balance",
      "class: equal counts per class; masks: the classes of the masks take turns, each with a "
      "fragment that contains it; none: every fragment equally likely; or class weights, as in "

@@ -190,8 +190,8 @@ bool disjoint(const SampleSpec& training, const SampleSpec& testing) {
   if (from.all_but || to.all_but) return from.all_but != to.all_but && from.split == to.split;
   if (from.split != to.split) return true;
   const bool sides = training.side == SampleSide::train && testing.side == SampleSide::test;
-  const bool same_draw = training.seed == testing.seed && training.holdout_round &&
-                         training.holdout_round == testing.holdout_round;
+  const bool same_draw = training.seed == testing.seed &&
+                         training.holdout_round.value_or(0) == testing.holdout_round.value_or(0);
   return sides && same_draw && testing.holdout <= training.holdout;
 }
 

@@ -108,6 +108,8 @@ class Dataset:
         else:
             pool = {} if split == "train" else {"side": split}
         self._sample = {**pool, "count": count, "seed": seed, "balance": balance, **sample}
+        if sample.get("holdout") and sample.get("holdout_round") is None:
+            self._sample["holdout_round"] = 0
         self._shape = size or 0, channels or 0
         # Workers of a DataLoader see when the epoch changes.
         self._shared = multiprocessing.RawArray("q", 1)
@@ -153,7 +155,10 @@ class Dataset:
         return {key: value for key, value in keys.items() if value is not None}
 
     def _sample_text(self, epoch: int) -> str:
-        return json.dumps(self.sample(epoch), default=operator.index)  # for integers of numpy
+        keys = self.sample(epoch)
+        if keys.get("holdout"):  # states from before 0.8.0 hold out other groups in each epoch
+            keys.setdefault("holdout_round", epoch)
+        return json.dumps(keys, default=operator.index)  # for integers of numpy
 
     @property
     def ids(self) -> np.ndarray:

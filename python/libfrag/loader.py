@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import sys
 import threading
+import warnings
 import weakref
 from collections.abc import Iterator
 from typing import Any
@@ -112,10 +113,16 @@ class Loader:
     def load_state_dict(self, state: dict[str, Any]) -> None:
         """Lets the next iteration continue where the state was saved."""
         epoch = state["sample"]["round"]
-        ours = {"dataset": self.dataset.id, "sample": self.dataset.sample(epoch)}
+        ours: dict[str, Any] = {"dataset": self.dataset.id, "sample": self.dataset.sample(epoch)}
+        moves = "holdout_round" not in state["sample"] and ours["sample"].get("holdout_round") == 0
+        if moves:
+            del ours["sample"]["holdout_round"]
         for key, value in ours.items():
             if state[key] != value:
                 raise Error(f"the state is of {key} {state[key]}, not {value}", "refused")
+        if moves:
+            warnings.warn("this state holds out other groups in each epoch", stacklevel=2)
+            self.dataset._sample["holdout_round"] = self.dataset._drawn = None
         strided = state.get("shares", 1) == 1 and state["taken"] > 0
         self.dataset._strided_epoch = epoch if strided else None
         self.dataset.epoch = epoch

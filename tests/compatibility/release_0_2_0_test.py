@@ -43,6 +43,8 @@ def check_dataset():
     assert json.loads(program("frag", "info", "masks.frag", "--json"))["id"] == expected["id"]
     for sample in expected["samples"]:
         draw = ["sample", "masks.frag", *sample["options"].split()]
+        if "--holdout" in draw:  # until 0.7.0, the round chose the held-out groups
+            draw += "--holdout-round", draw[draw.index("--round") + 1]
         assert [int(word) for word in program("frag", *draw, "--ids").split()] == sample["ids"]
         program("frag", *draw, "-o", "sample.tar")
         digest = hashlib.sha256(Path("sample.tar").read_bytes()).hexdigest()

@@ -157,6 +157,24 @@ class LoaderTest(unittest.TestCase):
         loaders = [libfrag.Loader(share, 20, drop_last=True) for share in shares]
         self.assertEqual([len(list(loader)) for loader in loaders], [1, 1])
 
+    def test_a_holdout_is_the_same_in_every_epoch(self):
+        held = set(self.dataset(count=None, balance="none", holdout=0.4, side="test").ids)
+        train = self.dataset(count=None, balance="none", holdout=0.4)
+        for train.epoch in range(6):
+            self.assertFalse(held & set(train.ids))
+
+    def test_an_earlier_state_keeps_the_holdout_of_its_epochs(self):
+        loader = libfrag.Loader(self.dataset(count=None, holdout=0.4), 8)
+        state = loader.state_dict()
+        del state["sample"]["holdout_round"]
+        with self.assertWarnsRegex(UserWarning, "other groups in each epoch"):
+            loader.load_state_dict(state)
+        self.assertEqual(loader.state_dict(), state)
+        for epoch in range(4):
+            then = self.dataset(count=None, holdout=0.4, holdout_round=epoch)
+            loader.dataset.epoch = then.epoch = epoch
+            np.testing.assert_array_equal(loader.dataset.ids, then.ids)
+
     def test_a_state_of_another_sample_is_refused(self):
         state = libfrag.Loader(self.dataset(), 8).state_dict()
         with self.assertRaisesRegex(libfrag.Error, "the state is of sample"):

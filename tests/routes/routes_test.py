@@ -70,8 +70,6 @@ class Trial:
             "holdout": draws.choice([0, 0, 0.3]),
             "count": draws.choice(INTERNAL_SIZES) + draws.randint(-2, 2),
         }
-        if sample["holdout"]:
-            sample["holdout_round"] = 0
         return sample | {"repeats": True}
 
     def plain(self, epoch=0):

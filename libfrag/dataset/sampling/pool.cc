@@ -122,8 +122,8 @@ std::vector<bool> Pools::held_out(const Split& split, const SampleSpec& spec) co
     if (groups.size() < 2) continue;
     const KeyedPermutation order(
         groups.size(), sha256_word("libfrag/sample/1|holdout|split=" + spec.split +
-                                   "|seed=" + std::to_string(spec.seed) + "|round=" +
-                                   std::to_string(spec.holdout_round.value_or(spec.round)) +
+                                   "|seed=" + std::to_string(spec.seed) +
+                                   "|round=" + std::to_string(spec.holdout_round.value_or(0)) +
                                    "|class=" + std::to_string(number)));
     const std::uint64_t count =
         std::clamp<std::uint64_t>(groups.size() * spec.holdout / 1000, 1, groups.size() - 1);

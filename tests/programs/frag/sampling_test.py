@@ -149,7 +149,7 @@ def draw(rows, classes, spec, bitmaps=b""):
     fragments = Fragments(rows, classes, bitmaps)
     out = set()
     if holdout:
-        out = held_out(fragments, split, seed, spec.get("holdout_round", round_), holdout)
+        out = held_out(fragments, split, seed, spec.get("holdout_round", 0), holdout)
         if side == "test":
             pool += "|side=test"
             fragments = Fragments([row for row in rows if row["group"] in out], classes, bitmaps)

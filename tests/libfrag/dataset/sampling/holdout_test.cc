@@ -84,18 +84,20 @@ TEST_CASE("held-out groups are equal for all parts, policies and balances, and c
     }
   }
   std::set<std::set<std::uint32_t>> rounds;
-  for (spec.round = 0; spec.round < 20; ++spec.round)
+  for (std::uint64_t number = 0; number < 20; ++number) {
+    spec.holdout_round = number;
     rounds.insert(set.groups(ids_of(sampler.draw(spec))));
+  }
   CHECK(rounds.size() > 5);
 }
 
-TEST_CASE("with holdout_round the same groups are held out in every round") {
+TEST_CASE("the same groups are held out in every round") {
   for (std::uint64_t seed = 0; seed < 40; ++seed) {
     const RandomSet set = random_set(seed);
     const Sampler sampler = set.sampler();
     SampleSpec spec = holdout_of(seed, 300);
+    if (seed % 2 == 0) spec.holdout_round = seed;
     const auto held = set.groups(held_or_nothing(sampler, tested(spec)));
-    spec.holdout_round = spec.round;
     for (spec.round = 100; spec.round < 110; ++spec.round) {
       REQUIRE(set.groups(held_or_nothing(sampler, tested(spec))) == held);
       for (const std::uint32_t group : set.groups(ids_of(sampler.draw(spec)))) {

@@ -85,7 +85,7 @@ TEST_CASE("the first fragment of a hybrid window is uniform over seeds") {
   check_uniform(spec, [](SampleSpec& one, std::uint64_t i) { one.seed = i; });
 }
 
-TEST_CASE("the fragments outside a holdout are uniform over rounds") {
+TEST_CASE("the fragments outside a holdout are uniform over its draws") {
   // If the two runs of a class are two groups, every fragment has the same chance.
   const Sampler sampler({"a"}, {{"train", {{{0, 30, {}, 0}, {30, 30, {}, 1}}}}});
   std::vector<std::uint64_t> hits(60, 0);
@@ -93,6 +93,9 @@ TEST_CASE("the fragments outside a holdout are uniform over rounds") {
   spec.count = 1;
   spec.holdout = 500;
   constexpr std::uint64_t kRounds = 1'000'000;
-  for (spec.round = 0; spec.round < kRounds; ++spec.round) ++hits[sampler.draw(spec).at(0)];
+  for (spec.round = 0; spec.round < kRounds; ++spec.round) {
+    spec.holdout_round = spec.round;
+    ++hits[sampler.draw(spec).at(0)];
+  }
   CHECK(chi_square(hits, kRounds) < kMostOfFew);
 }
