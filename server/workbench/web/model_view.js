@@ -129,7 +129,7 @@ function show_doubts() {
   const { items, verdict } = project.model;
   if (!items.length) return;
   const by_name = new Map(items.map((item) => [item.name, item]));
-  const judged = verdict.estimated && !verdict.no_better_than_chance;
+  const judged = !["unknown", "chance"].includes(verdict.grade);
   show_chosen(
     `${verdict.on_random_sample ? "of the random sample " : ""}whose label looks wrong`,
     verdict.doubtful.map(({ name }) => by_name.get(name)),

@@ -22,12 +22,7 @@ export function accuracy_text(made) {
   return typeof accuracy === "number" ? percent(accuracy) : "untested";
 }
 
-// Its interval reaches down to chance only because the test was small.
-const may_be_luck = ({ grade, balanced_accuracy: accuracy, chance }) =>
-  grade === "chance" && accuracy > (1 + chance) / 2;
-
 function headline_of(verdict) {
-  if (may_be_luck(verdict)) return "It has scored well, but on too few specimens to rule out luck.";
   if (verdict.grade === "doubtful" && verdict.warnings.length) return "This result may mislead.";
   return for_page(verdict.headline).text;
 }
@@ -36,7 +31,8 @@ function headline_of(verdict) {
 export function grade_text(verdict) {
   if (!verdict) return "It is not known how good this classifier is.";
   const [headline, first] = [headline_of(verdict), for_page(verdict.summary?.[0] ?? "").text];
-  if (verdict.grade === "chance") return headline;
+  if (verdict.grade === "chance" || verdict.warnings?.some(({ kind }) => kind === "small_test"))
+    return headline;
   if (verdict.unit === "pixel" && is_counting())
     return `${headline} Strokes cannot test the counts, so check the outlines.`;
   const needs_count = verdict.unit === "pixel" && !verdict.complete_images;
@@ -150,10 +146,8 @@ function causes_of({ verdict, warnings = [], notes = [] }, actions) {
         `This is no fair test, because most labelled images were chosen. ${SMALL_SAMPLE}`,
         cure_at("Test on another folder", "#test-folder"),
       ];
-    if (kind === "chance") {
-      const remedy = may_be_luck(verdict) ? "Add images of more specimens." : "Check the labels.";
-      return [`Do not rely on this model. ${remedy}`];
-    }
+    if (kind === "chance") return ["Do not rely on this model. Check the labels."];
+    if (kind === "small_test") return ["Do not rely on this model. Add images of more specimens."];
     const told = finding ? `${finding} ${advice}` : text;
     return [for_page(told).text, actions && cure_of(warning, actions)];
   });

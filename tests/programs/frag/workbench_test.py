@@ -250,7 +250,9 @@ def noise(chromium):
         page.wait_for("#task-note", "was stopped")
         bench.ask("/v1/settings", bench.ask("/v1/project")["settings"] | {"minutes": 0.01})
         page.train(1)
-        assert page.each("#verdict", "one.dataset.grade") == ["chance"]
+        # The interval of 24 images may reach up to a good model, and the test is then too small.
+        assert page.each("#verdict", "one.dataset.grade") in (["chance"], ["unknown"])
+        page.wait_for("#verdict", "Do not rely on this model")
         assert len(page.each("#model-curves polyline")) == 8
         page.screenshots("noise")
         page.close()

@@ -39,6 +39,7 @@ constexpr std::array kTravelling{"unit",
 std::string text_of_kind(const std::string& kind) {
   const std::map<std::string, std::string> texts{
       {"chance", "The result is no better than chance."},
+      {"small_test", "The test was too small to rule out guessing."},
       {"colour", "Colour or brightness alone gave the class away."},
       {"pixel_size", "The pixel size went with the class."},
       {"image_size", "The size of the images went with the class."},

@@ -108,17 +108,24 @@ void judge_predictions(const Trial& trial, const Trial& counted, Verdict& verdic
       most_probable(Probabilities(counted.probabilities, classes));
   const Estimate accuracy = estimate_accuracy(counted, of_counted, verdict.cross_validated);
   verdict.accuracy = accuracy;
-  verdict.no_better_than_chance = accuracy.interval.low <= verdict.chance;
+  const bool may_guess = accuracy.interval.low <= verdict.chance;
+  // Only an interval that also rules out a useful model shows a failure.
+  verdict.no_better_than_chance = may_guess && accuracy.interval.high < (1 + verdict.chance) / 2;
+  if (may_guess && !verdict.no_better_than_chance) {
+    verdict.warnings.push_back(
+        {"small_test",
+         "The test is too small: guessing could have given this result, and so could a good "
+         "model. Test on images of more groups."});
+  }
   add_recalls(trial, predicted, verdict.classes);
   verdict.roc_auc = mean_area(verdict.classes);
   if (!trial.with_half.empty()) {
     const Gain gain =
         paired_gain(counted, most_probable(Probabilities(counted.with_half, classes)), of_counted);
     verdict.accuracy_with_half = std::clamp(accuracy.value - gain.value, 0.0, 1.0);
-    verdict.more_images =
-        verdict.no_better_than_chance ? MoreImages::unclear : outlook_of(gain, accuracy.value);
+    verdict.more_images = may_guess ? MoreImages::unclear : outlook_of(gain, accuracy.value);
   }
-  if (verdict.no_better_than_chance) return;
+  if (may_guess) return;
   verdict.answerable = find_answerable(trial);
   verdict.weakest = weakest_classes(verdict, accuracy.value);
   if (verdict.judges_labels) verdict.doubtful = doubtful_labels(trial, verdict, predicted);
@@ -174,6 +181,8 @@ std::optional<Rating> class_score(const ClassVerdict& one) {
 Grade grade(const Verdict& verdict) {
   constexpr double kGoodAccuracy = 0.8, kLeastRecall = 0.5;
   const Estimate accuracy = verdict.accuracy.value();
+  if (verdict.warns_of("small_test"))
+    return {"unknown", "The test is too small to tell how good this classifier is."};
   if (!verdict.warnings.empty() || verdict.has_flawed_data)
     return {"doubtful", "This result may mislead; read the warnings."};
   if (accuracy.value < kGoodAccuracy) return {"weak", "This classifier makes many mistakes."};

@@ -49,10 +49,9 @@ void warn_of_failure(const Trial& trial, Verdict& verdict) {
              "Many of these images are unlike the training images, so the verdict of the training "
              "does not hold for them. Train again with some like these.");
   } else if (score && verdict.no_better_than_chance) {
-    const bool looks_good = score->value > (1 + verdict.chance) / 2;
-    warn("chance", std::string("The result is no better than chance: guessing could have scored as "
-                               "well. Do not rely on this model. ") +
-                       (looks_good ? "Add images of more groups." : "Check the labels."));
+    warn("chance",
+         "The result is no better than chance: guessing could have scored as well. Do not rely on "
+         "this model. Check the labels.");
   }
 }
 

@@ -62,7 +62,8 @@ EstimateWords words_for(const Verdict& verdict, const Estimate& accuracy, const 
       verdict.on_seen_items
           ? "The balanced accuracy is " + value + ", but not on new " + units + end
           : "Expect a balanced accuracy of " + value + " on new " + units + " like these" + end,
-      "Guessing scores " + percent_text(verdict.chance) + "." + baseline_sentence(verdict),
+      (omitted.empty() ? "Guessing scores " : "Guessing among the tested classes scores ") +
+          percent_text(verdict.chance) + "." + baseline_sentence(verdict),
       "This was measured on " + std::string(verdict.on_random_sample ? "a random sample of " : "") +
           count_of(verdict.items - added, verdict.unit) +
           (added > 0 ? " and " + format_count(added) + " chosen ones of the classes that it lacks"
@@ -316,7 +317,9 @@ std::vector<std::string> outlook_sentences(const Verdict& verdict) {
 }
 
 std::string doubt_sentence(const Verdict& verdict) {
-  if (!verdict.accuracy || verdict.no_better_than_chance || !verdict.judges_labels) return "";
+  if (!verdict.accuracy || verdict.no_better_than_chance || verdict.warns_of("small_test") ||
+      !verdict.judges_labels)
+    return "";
   if (verdict.doubtful.empty()) return "No label looks wrong.";
   const std::size_t count = verdict.doubtful.size();
   return count_of(count, "label") +

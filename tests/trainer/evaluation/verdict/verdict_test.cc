@@ -57,6 +57,17 @@ TEST_CASE("a result at chance says so and doubts no label") {
   CHECK_THAT(format_verdict(verdict), Contains("no better than chance"));
 }
 
+TEST_CASE("a test that rules out neither guessing nor a good model is too small") {
+  Trial trial = test::trial_of({4, 4});
+  trial.probabilities = test::answers_of(trial, 4);
+  const Verdict verdict = judge(trial);
+  CHECK_FALSE(verdict.no_better_than_chance);
+  CHECK_THAT(format_verdict(verdict),
+             Contains("too small") && !Contains("than chance") && !Contains("looks wrong"));
+  CHECK(grade_of(verdict).is("unknown"));
+  CHECK(grade_of(verdict_of_figures(figures_of(verdict), trial.classes, "it")).is("unknown"));
+}
+
 TEST_CASE("without answers or with few groups the accuracy is not estimated") {
   Trial trial = test::trial_of({9, 2});
   if (GENERATE(false, true)) trial.probabilities = test::answers_of(trial, 0);
