@@ -55,9 +55,9 @@ WRITERS = [
     f"fragtrain simulate job.toml {ONE}",
     f"fragtrain auto images -o classifier --from run --frozen --independent {ONE}",
     f"fragtrain auto phases -o mapper {MAPPER}",
-    f"fragtrain eval mapper phases --predictions tested.csv {ONE}",
-    f"fragtrain report classifier images -o classifier.html {ONE}",
-    f"fragtrain report mapper phases -o mapper.html {ONE}",
+    f"fragtrain eval mapper phases --split train --predictions tested.csv {ONE}",
+    f"fragtrain report classifier images --split train -o classifier.html {ONE}",
+    f"fragtrain report mapper phases --split train -o mapper.html {ONE}",
     f"fragtrain sort images -o sorting --from run {ONE}",
     f"fragtrain paint phases/images -o painting --labels ../masks/{{{{stem}}}}.png --show 0.png "
     f"--from run {ONE}",

@@ -70,7 +70,10 @@ void add_target_accuracy(cli::Command& command, double& target) {
 }
 
 void add_test_options(cli::Command& command, EvaluateOptions& options) {
-  command.option("--split", options.split, "Split to evaluate on").value_name("SPLIT");
+  command
+      .option("--split", options.split,
+              "Split to evaluate on; only train keeps the images that the model has seen")
+      .value_name("SPLIT");
   command.option("--count", options.count, "Fragments to sample")
       .positive()
       .default_text("up to 3000");

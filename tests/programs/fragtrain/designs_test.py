@@ -221,8 +221,9 @@ def check_eval():
     program("fragtrain", "auto", "steel/images", "-o", "named", "--labels", MASKS, *options)
     rows = (f"{i}.png,../masks/{i}.png\n" for i in range(4))
     Path("t.csv").write_text("path,mask\n" + "".join(rows))
+    own = "named", "steel/images", "--split", "train", "--json"
     by_rule, by_table = (
-        json.loads(program("fragtrain", "eval", "named", "steel/images", "--json", *labels))
+        json.loads(program("fragtrain", "eval", *own, *labels))
         for labels in (("--labels", MASKS), ("--table", "t.csv"))
     )
     assert by_table["verdict"] == by_rule["verdict"]

@@ -71,7 +71,7 @@ def check_training():
     assert figures("model", "--views 8")["mean_iou"] > 0.8
     for words in "U-Net", "unless the other groups clearly favoured the simpler one":
         assert words in Path("model/report.html").read_text()
-    assert "Training has used 6" in run("fragtrain eval model six")
+    assert "Training has used 6" in run("fragtrain eval model six --split train")
 
     # The tested network has not seen the images of the verdict.
     tested = "model/auto-training/tested.json"

@@ -85,7 +85,7 @@ def check_masks():
     assert np.mean(right) > 0.9 and not tested["warnings"], tested
     of_dataset = program("fragtrain", "eval", "model", "model/dataset.frag", "--json")
     assert json.loads(of_dataset)["verdict"]["accuracy"] == tested["accuracy"]
-    assert "Training has used 3" in program("fragtrain", "eval", "model", "set/train")
+    assert "Training has used 3" in program("fragtrain", "eval", "model", "set", "--split=train")
     program("fragtrain", "report", "model", "-o", "stored.html")
     assert f"{verdict['mean_iou']:.3f}" in Path("stored.html").read_text()
     export = "fragtrain", "export", "model", "--to", "onnx", "-o", "a.onnx"
@@ -182,8 +182,9 @@ def check_stated_pixel_size():
         program("fragtrain", "predict", "of-half", "stated/images/s0.tif", *maps)
         (labels,) = Path(f"maps-{size}").glob("*.labels.png")
         assert Image.open(labels).width == (75 if is_scaled else 150)
+    own = "of-half", "stated", "--split", "train", "--json"
     tested = [
-        json.loads(program("fragtrain", "eval", "of-half", "stated", "--json", *more))["verdict"]
+        json.loads(program("fragtrain", "eval", *own, *more))["verdict"]
         for more in ((), ("--pixel-size", 0.25), ("--pixel-size", 0.5))
     ]
     assert tested[0]["accuracy"] == tested[1]["accuracy"] < tested[2]["accuracy"]
@@ -236,7 +237,7 @@ def check_outlines():
     assert json.loads(tested)["verdict"]["mean_iou"] > 0.9
     for page in "outlined/report.html", "tested.html":
         assert "<b>" not in Path(page).read_text()
-    assert "mean IoU" in program("fragtrain", "eval", "outlined", "coco")
+    assert "mean IoU" in program("fragtrain", "eval", "outlined", "coco", "--split", "train")
 
 
 def check_fragments():
@@ -342,7 +343,7 @@ def check_published_layout():
     said = json.loads(program("fragtrain", "predict", "painted", "paper", "--json"))
     assert len(said["images"]) == 3 and len(said["ignored"]) == 2, said
     assert abs(said["images"][0]["shares"]["unpainted"] - np.mean(mask == 0)) < 0.05
-    assert "mean IoU" in program("fragtrain", "eval", "painted", "paper")
+    assert "mean IoU" in program("fragtrain", "eval", "painted", "paper", "--split", "train")
     assert "found no masks" in program("fragtrain", "eval", "painted", "paper/test", status=2)
 
     for path in "paper/train/s1.png", "paper/train_gt/gt_1.png":

@@ -85,7 +85,9 @@ PixelEvaluation evaluate_pixels(PixelClassifier& classifier, const std::vector<s
   if (task_of(classifier.card.target).has_depths) catalog.require_objects();
   require_same_field(classifier.card.recipe.value(), catalog.recipe());
   const bool has_splits = catalog.splits().size() > 1 || asked.split != usual.split;
-  const LabelledImages images(data, sources_in(catalog, has_splits ? asked.split : ""));
+  std::vector<std::uint32_t> sources = sources_in(catalog, has_splits ? asked.split : "");
+  leave_out_seen(sources, catalog, classifier.card, asked.split);
+  const LabelledImages images(data, std::move(sources));
   tell_notes(notes_on_missing_originals(catalog, classifier.card));
   PixelTest tested = test_pixels(classifier, images, asked.views);
   if (has_splits && !are_images(places)) {

@@ -55,7 +55,7 @@ TestImages::TestImages(const std::vector<std::string>& places, const ModelCard& 
       .surveys_pixels = false,
       .masks = has_maps ? MaskSearch::always : MaskSearch::never,
       .target = card.target,
-      .usual_split = EvaluationRequest().split,
+      .usual_split = asked.split == "train" ? "train" : "test",
       .decoder = card.decoder};
   Json recipe = keys_as_in_training(card, !has_maps && card.views.empty());
   if (has_maps) recipe.erase("angles");

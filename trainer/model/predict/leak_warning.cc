@@ -1,17 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/model/predict/leak_warning.h"
 
+#include <algorithm>
 #include <filesystem>
+#include <format>
 #include <optional>
 #include <set>
 
 #include "libfrag/audit/check.h"
+#include "libfrag/base/events.h"
+#include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/layout.h"
+#include "libfrag/dataset/origin.h"
 
 namespace frag::trainer {
 namespace {
+
+bool is_left_out_of(const std::string& tested, const SeenCheck& known, std::uint32_t source) {
+  return known.trained(source) == Answer::yes || (tested == "test" && known.validated(source));
+}
 
 // The sources that the model has seen, or may have, except those of the split `tested`.
 std::vector<std::uint32_t> seen_elsewhere(const Catalog& catalog, const ModelCard& card,
@@ -54,6 +63,32 @@ std::optional<AuditReport> quick_audit(const std::filesystem::path& place, const
 
 }  // namespace
 
+void leave_out_seen(std::vector<std::uint32_t>& sources, const Catalog& catalog,
+                    const ModelCard& card, const std::string& tested) {
+  if (tested == "train") return;
+  const SeenSources seen = seen_by(card);
+  const SeenCheck known(seen, catalog);
+  const auto is_seen = [&](std::uint32_t i) { return is_left_out_of(tested, known, i); };
+  const auto first = std::ranges::find_if(sources, is_seen);
+  if (first == sources.end()) return;
+  if (std::ranges::all_of(sources, is_seen)) {
+    if (tested != "test") return;
+    throw Error(Errc::usage,
+                "the model has seen all images of this test in its training; give it other images, "
+                "or measure its training images with " +
+                    spelled("--split", "train"));
+  }
+  const std::string example(catalog.sources().name(*first));
+  const auto images = [&] {  // in tars, a source is a fragment
+    return std::ranges::count_if(sources, [&](auto i) { return image_of(catalog, i) == i; });
+  };
+  const auto all = images();
+  std::erase_if(sources, is_seen);
+  tell_note(std::format(
+      "the test leaves out {} of {} that the model has seen in its training, such as {}",
+      format_count(all - images()), count_of(all, "image"), example));
+}
+
 LeakTexts warn_of_leaks(const std::string& place, const Catalog& catalog, const ModelCard& card,
                         const std::string& tested, Verdict& verdict) {
   const std::vector<std::uint32_t> seen = seen_elsewhere(catalog, card, tested);
@@ -65,10 +100,17 @@ LeakTexts warn_of_leaks(const std::string& place, const Catalog& catalog, const 
                       "frag check on the dataset's folder"}};
   }
   const std::set<std::string> known = names_in_groups_of(seen, catalog.sources());
+  const SeenSources of_card = seen_by(card);
+  const SeenCheck record(of_card, catalog);
+  std::set<std::string, std::less<>> measured;
+  for (std::uint32_t i = 0; i < catalog.sources().size(); ++i) {
+    if (catalog.sources().split(i) == tested && !is_left_out_of(tested, record, i))
+      measured.emplace(catalog.sources().name(i));
+  }
   std::vector<Finding>& leaks = audit->findings;
   std::erase_if(leaks, [&](const Finding& leak) {
-    return !(leak.first_split == tested && known.contains(leak.second)) &&
-           !(leak.second_split == tested && known.contains(leak.first));
+    return !(measured.contains(leak.first) && known.contains(leak.second)) &&
+           !(measured.contains(leak.second) && known.contains(leak.first));
   });
   if (leaks.empty()) return {};
   verdict.warnings.push_back(

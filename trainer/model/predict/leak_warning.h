@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whether a tested split has changed copies of images that the model has seen. The model's own
-// record (SeenCheck) recognises only equal files and equal pixels.
+// Keeps the images that a model has seen out of its test, and warns of changed copies of them. The
+// model's own record (SeenCheck) recognises only equal files and equal pixels.
 #pragma once
 
 #include <string>
@@ -10,6 +10,12 @@
 #include "trainer/evaluation/evaluation.h"
 
 namespace frag::trainer {
+
+// Erases from `sources`, which are those of the split `tested`, all that the model has trained on,
+// or for the split test has validated on, and tells their number. It erases none from the split
+// train, nor all of any other but test: who names those wants them. Errc::usage if none remains.
+void leave_out_seen(std::vector<std::uint32_t>& sources, const Catalog& catalog,
+                    const ModelCard& card, const std::string& tested);
 
 struct LeakTexts {
   std::vector<std::string> notes{}, warnings{};

@@ -16,6 +16,7 @@
 #include "trainer/evaluation/metrics/neighbours.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/model/predict/dataset_pictures.h"
+#include "trainer/model/predict/leak_warning.h"
 #include "trainer/model/predict/predictor.h"
 #include "trainer/model/predict/read_ahead.h"
 #include "trainer/model/predict/remark_list.h"
@@ -51,6 +52,7 @@ class Measurer {
 
   Measurement run() && {
     const Transcript held(Transcript::Mode::holds_back);
+    choose_sources();
     const Precision precision = classifier_.pack(request_.precision);
     card_.views.empty() ? try_fragments() : try_images(precision);
     describe_sources(trial_, catalog_);
@@ -79,6 +81,29 @@ class Measurer {
   }
 
  private:
+  void choose_sources() {
+    for (std::uint32_t i = 0; i < catalog_.sources().size(); ++i) {
+      if (catalog_.sources().split(i) == request_.split) unseen_.push_back(i);
+    }
+    const std::size_t all = unseen_.size();
+    leave_out_seen(unseen_, catalog_, card_, request_.split);
+    if (unseen_.size() == all) unseen_.clear();
+  }
+
+  // The sample without the images that the model has seen; null if it has seen none.
+  std::shared_ptr<const SampleList> draw_unseen(SampleSpec& spec) const {
+    if (unseen_.empty()) return nullptr;
+    std::vector left_out(catalog_.sources().size(), true);
+    for (const std::uint32_t source : unseen_) left_out[source] = false;
+    const Sampler sampler(catalog_, left_out);
+    spec.count = request_.count;
+    const SampleList list = sampler.draw(spec).first(request_.count.value_or(kUsualFragments));
+    spec.count = list.size();
+    std::vector<FragmentId> ids(list.size());
+    for (std::size_t i = 0; i < ids.size(); ++i) ids[i] = list.at(i);
+    return std::make_shared<const SampleList>(std::move(ids));
+  }
+
   // Of these sources; none: of the split.
   void read_pictures(std::vector<std::uint32_t> sources, const VisitSome& visit) {
     PictureRules rules = rules_of(card_);
@@ -137,7 +162,7 @@ class Measurer {
       }
       all.append(viewed);
     };
-    read_pictures({}, [&](std::span<const Picture> pictures) {
+    read_pictures(unseen_, [&](std::span<const Picture> pictures) {
       auto viewed = predictor.view(pictures, [](const Picture&) { return [](std::uint64_t) {}; });
       for (std::size_t i = 0; i < pictures.size(); ++i) add_image(pictures[i], viewed[i].get());
     });
@@ -153,7 +178,9 @@ class Measurer {
         .split = request_.split, .count = {}, .seed = request_.seed, .balance = request_.balance};
     // Also checks that the split exists.
     spec.count = request_.count.value_or(usual_count(catalog_, spec, kUsualFragments));
-    FragmentSet test = read_fragments(access_, spec, classifier_.network.input(), request_.split);
+    const auto instead = draw_unseen(spec);
+    FragmentSet test = read_fragments(access_, spec, classifier_.network.input(), request_.split,
+                                      {}, instead.get());
     const bool again = needs_cutting(test);
     if (again) test = cut_as_trained(test, request_.count.value_or(kUsualFragments), true);
     test.renumber(numbers_);
@@ -179,10 +206,10 @@ class Measurer {
     }
     if (!again) {
       trial_.ids = test.ids();
-      image_of_ = [&access = access_, spec](std::size_t item) {
+      image_of_ = [&access = access_, spec, instead](std::size_t item) {
         const std::vector<std::uint64_t> position{item};
         Image image;
-        access.read({.spec = spec, .order = &position},
+        access.read({.spec = spec, .instead = instead.get(), .order = &position},
                     [&](Fragment fragment) { image = std::move(fragment.pixels); });
         return image;
       };
@@ -253,6 +280,7 @@ class Measurer {
   const bool has_images_;               // whole ones, each of one class
   std::vector<std::uint32_t> numbers_;  // of the dataset's classes in the classifier
   Trial trial_;
+  std::vector<std::uint32_t> unseen_;    // the sources to measure; empty: all of the split
   std::vector<std::uint32_t> measured_;  // sources
   std::uint64_t unfamiliar_ = 0;         // items
   RemarkList remarks_;
