@@ -103,8 +103,6 @@ TaskPlan plan_training(Project& project, int number) {
   const auto add = [&](const char* option, const std::string& value) {
     command.insert(command.end(), {option, value});
   };
-  if (const std::string splits = json_get_or(made, "splits", std::string(), kMade); !splits.empty())
-    command.push_back("--only-split=" + splits);
   if (fs::exists(project.work() / kLabelHistory)) add("--history", kLabelHistory);
   if (fs::exists(project.work() / kClassTable)) add("--colours", kClassTable);
   const std::string unit = unit_to_learn(settings);

@@ -173,6 +173,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/run_report_test.py)
   frag_script_test("eval and report find the same leaks, for every kind of model" PRELOADED
     SCRIPT fragtrain/leaks_test.py)
+  frag_script_test("a test is never learned, and a learned image is never tested" PRELOADED
+    SCRIPT fragtrain/never_learned_test.py)
   frag_script_test("fragtrain sweep trains every run once, even after kills" PRELOADED
     SCRIPT fragtrain/sweep_test.py)
   frag_script_test("fragtrain simulate follows the speeds of its workers" PRELOADED

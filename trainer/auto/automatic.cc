@@ -14,6 +14,7 @@
 #include "libfrag/base/temporary_folder.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/image_places.h"
+#include "libfrag/dataset/layout.h"
 #include "libfrag/image/encode.h"
 #include "libfrag/labels/scan_notes.h"
 #include "libfrag/report/label_sheet.h"
@@ -27,6 +28,7 @@
 #include "trainer/auto/prepare/model_folder.h"
 #include "trainer/auto/prepare/planned_table.h"
 #include "trainer/auto/prepare/preparing.h"
+#include "trainer/auto/task/learned_sources.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/nn/compute.h"
 
@@ -86,9 +88,7 @@ class AutoRun {
                                             : std::optional(read_encoder(request.encoder))),
         data_(prepare_data(data_request(request, named_, folder, !no_network), folder)),
         catalog_(data_.folder->catalog()),
-        from_{catalog_, data_.groups,
-              sources_in(catalog_, request.split.empty() ? data_.learned_splits : request.split),
-              data_.own_groups},
+        from_{catalog_, data_.groups, learned_sources(data_, request.split), data_.own_groups},
         prepared_{request,  told_,       data_,  from_,
                   history_, grid_.get(), named_, std::move(no_network)} {
     if (!request.history.empty() && catalog_.recipe().labels.within_sources())
@@ -135,17 +135,18 @@ class AutoRun {
   }
 
  private:
-  void tell_split() {
-    if (!request_.split.empty()) {
-      tell_choice({"split", request_.split, "as --only-split says"});
-    } else if (!data_.learned_splits.empty()) {
-      const std::string& table = catalog_.recipe().labels.table;
-      tell_choice({"split", data_.learned_splits,
-                   std::string(table.empty() ? "the test folder" : "the split test") +
-                       " is kept for: fragtrain eval " + shell_word(request_.model.string()) + " " +
-                       task_->data_of_test() + " --split test"});
-    } else if (catalog_.splits().size() > 1) {
-      tell_choice({"split", join(catalog_.splits(), ", "),
+  void tell_split() const {
+    if (!request_.split.empty())
+      return tell_choice({"split", request_.split, "as --only-split says"});
+    std::vector<std::string> splits = catalog_.splits();
+    if (std::erase(splits, "test") > 0) {
+      const std::filesystem::path given = request_.data.places.front();
+      const auto dataset = is_dataset_folder(given) ? given : request_.model / kModelDataset;
+      tell_choice({"split", join(splits, ","),
+                   "the split test is kept for: fragtrain eval " +
+                       shell_word(request_.model.string()) + " " + shell_word(dataset.string())});
+    } else if (splits.size() > 1) {
+      tell_choice({"split", join(splits, ", "),
                    "it learns from all images; --only-split keeps the others for a test"});
     }
   }

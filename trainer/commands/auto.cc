@@ -108,7 +108,7 @@ void add_auto(cli::Command& program) {
   command
       .option("--only-split", options.only_split, "Learn from these splits alone, as in train,val")
       .value_name("SPLIT")
-      .default_text("all but a test folder");
+      .default_text("all but test");
   command
       .option("--groups", options.groups,
               "Table of images that belong together, with the columns source and group")

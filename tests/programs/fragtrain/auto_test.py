@@ -182,7 +182,7 @@ def check_groups():
     assert rows["p0"]["fold"] == rows["p2"]["fold"], "a copy joins folds, but not patients"
     both = program("fragtrain", "predict", "by-patient", "patients/ill", "patients/well")
     assert len(both.splitlines()) == 1 + 16, both
-    program("frag", "cut", "patients", "patients.frag", "--tile", 64, "--angles", 30)
+    program("frag", "cut", "patients", "patients.frag", "--tile=64", "--angles=30", "--split=train")
     names = [str(file.relative_to("patients")) for file in Path("patients").glob("*/*")]
     lines = [f"{name},{Path(name).name.split('-')[0]}" for name in names]
     Path("groups.csv").write_text("\n".join(["source,group", *lines]))
@@ -230,14 +230,15 @@ def check_hidden_groups():
         for i in range(6):
             pixels = stripes(mouse % 2, 5000 + 10 * mouse + i) // (2 + mouse // 2) + 16 * mouse
             save(pixels, f"mice/{'train' if i else 'test'}/{'ab'[mouse % 2]}/{i}_m{mouse}.png")
-    made = auto("mice", "by-mouse")
+    assert "nothing is left to learn from" in refusal("mice", "--force", status=2)
+    made = auto("mice", "by-mouse", "--only-split", "train,test")
     assert made["verdict"]["groups"] == 8 and made["verdict"]["accuracy_by_image"] > 0.8, made
     assert len({(row["name"][-5], row["fold"]) for row in table("by-mouse/held-out.csv")}) == 8
     assert "one group in different splits" in made["warnings"][0]
-    dataset = ["by-mouse", "by-mouse/dataset.frag", "--json"]
+    assert auto("mice", "by-image", "--independent")["verdict"]["groups"] == 40
+    dataset = ["by-image", "by-mouse/dataset.frag", "--json"]
     assert "has used the groups of 8" in program("fragtrain", "eval", *dataset)
     assert len(json.loads(program("fragtrain", "predict", *dataset))["images"]) == 48
-    assert auto("mice", "by-image", "--independent")["verdict"]["groups"] == 40
 
 
 def check_little():

@@ -94,8 +94,7 @@ def check_refusals():
     ):
         assert words in run(f"fragtrain {line} -o refused", status=2), line
     assert "--rest" in run(f"fragtrain auto cells -o refused {AUTO} --values cell=1-", status=3)
-    plan = json.loads(run("fragtrain auto cells -o refused --from-scratch --dry-run --json"))
-    assert "--per object" in str(plan["notes"]), plan
+    assert "--per object" in run("fragtrain auto cells -o refused --from-scratch", status=2)
 
 
 def check_training():

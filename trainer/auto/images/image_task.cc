@@ -9,7 +9,6 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/progress.h"
-#include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/labels/scan_notes.h"
@@ -45,10 +44,6 @@ void check_options_for_items(const AutoRequest& request,
 class TaskOfImages final : public LearningTask {
  public:
   explicit TaskOfImages(const Prepared& prepared) : prepared_(prepared) {}
-
-  std::string data_of_test() const override {
-    return shell_word((request_.model / kModelDataset).string());
-  }
 
   bool plan() override {
     warn_of_unused({{"--warm-start", request_.warm_start}}, "only a network of pixels has one");
@@ -162,9 +157,9 @@ class TaskOfImages final : public LearningTask {
       }
     }
     if (absent.empty()) return;
-    const std::string problem = "there are no fragments of " +
-                                join({absent.begin(), absent.end()}, ", ") +
-                                (request_.split.empty() ? "" : " in the split " + request_.split);
+    const std::string problem =
+        "there are no fragments of " + join({absent.begin(), absent.end()}, ", ") +
+        (from_.sources.size() < catalog_.sources().size() ? " among the images to learn from" : "");
     if (absent.size() + 2 > catalog_.classes().size())
       throw Error(Errc::bad_input, problem + "; a classifier needs images of two classes");
     tell_warning(problem + ", so the classifier cannot learn them");

@@ -153,8 +153,6 @@ class TaskOfObjects final : public LearningTask {
  public:
   explicit TaskOfObjects(const Prepared& prepared) : prepared_(prepared) {}
 
-  std::string data_of_test() const override { return data_of_test_for_maps(prepared_); }
-
   bool plan() override {
     prepared_.from.catalog.require_objects();
     require_ground(prepared_.from.catalog.recipe().labels, images_.classes());

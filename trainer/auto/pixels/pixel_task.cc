@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/auto/pixels/pixel_task.h"
 
+#include <algorithm>
 #include <cmath>
 #include <utility>
 
 #include "libfrag/base/option_names.h"
-#include "libfrag/base/shell_word.h"
 #include "libfrag/base/text.h"
+#include "libfrag/labels/masks/mask_page.h"
 #include "trainer/auto/encoder/usual_encoder.h"
 #include "trainer/auto/pixels/network/map_stage.h"
 #include "trainer/auto/prepare/model_folder.h"
@@ -40,11 +41,54 @@ void check_options_for_pixels(const AutoRequest& request, const std::optional<Pr
               "leave out --frequencies and --depths");
 }
 
+// Whether two neighbouring pixels have different values other than 0.
+bool objects_touch(const LabelledFile& file) {
+  MaskedPage which{.pages = 0, .class_masks = file.class_masks};
+  bool touch = false;
+  const auto differ = [](MaskColour one, MaskColour other) {
+    return one != other && one != 0 && other != 0 && one != kTransparent && other != kTransparent;
+  };
+  for (std::uint32_t pages = 1; which.page < pages && !touch; ++which.page) {
+    MaskPage mask(file.labels, which, true);
+    mask.number_files();
+    pages = mask.pages();
+    std::vector<MaskColour> above(static_cast<std::size_t>(mask.width()));
+    mask.read([&](std::span<const MaskColour> row) {
+      for (std::size_t x = 0; x < row.size() && !touch; ++x)
+        touch = differ(row[x], above[x]) || (x > 0 && differ(row[x], row[x - 1]));
+      std::ranges::copy(row, above.begin());
+    });
+  }
+  return touch;
+}
+
+// A map of classes would merge objects that touch, and so count too few. The dataset has only the
+// classes of its masks, so their files are read again.
+void ask_about_objects(const std::filesystem::path& images, const LabelRule& rule) {
+  const auto is_numbered = [](const auto& one) { return one.second.text().starts_with("1-"); };
+  if (rule.from != LabelsFrom::mask ||
+      !(rule.mask.ends_with('/') || std::ranges::any_of(rule.values, is_numbered)))
+    return;
+  try {
+    if (std::ranges::none_of(scan_sources(images, rule).files, objects_touch))
+      return tell_note(
+          "the masks number single objects; to count and measure those also where "
+          "they touch, add " +
+          spelled("--per", "object"));
+  } catch (const Error& error) {  // an archive, for example, is no longer unpacked; then it asks
+    if (error.code() == Errc::interrupted) throw;
+  }
+  Notice question("numbered_objects",
+                  "the masks have numbered objects, and a map of classes merges those that touch; "
+                  "what should the model find?");
+  question.answers = {{"single objects, to count and measure them", {{"per", "object"}}},
+                      {"only the area of each class", {{"per", "pixel"}}}};
+  throw Error(Errc::usage, question);
+}
+
 class TaskOfPixels final : public LearningTask {
  public:
   explicit TaskOfPixels(const Prepared& prepared) : prepared_(prepared) {}
-
-  std::string data_of_test() const override { return data_of_test_for_maps(prepared_); }
 
   bool plan() override {
     consider_network();
@@ -82,12 +126,8 @@ class TaskOfPixels final : public LearningTask {
     tell_choice({"unit", "one class per pixel",
                  request_.data.target == Target::pixel ? "as --per says"
                                                        : "the images have masks or outlines"});
-    if (!PixelTest({}, images_).trial.classes_of_objects.empty() &&
-        catalog_.recipe().labels.from == LabelsFrom::mask)
-      tell_note(
-          "the masks number single objects; to count and measure those also where they touch, "
-          "add " +
-          spelled("--per", "object"));
+    if (request_.data.target != Target::pixel)
+      ask_about_objects(request_.data.places.front(), catalog_.recipe().labels);
     warn_of_unused({{"--target-accuracy", request_.target_accuracy != kUsualTargetAccuracy}},
                    "a classifier of pixels marks no answers to check");
     Grid* const grid = prepared_.grid;
@@ -149,12 +189,6 @@ class TaskOfPixels final : public LearningTask {
 };
 
 }  // namespace
-
-std::string data_of_test_for_maps(const Prepared& prepared) {
-  const std::string& table = prepared.from.catalog.recipe().labels.table;
-  return shell_word(prepared.request.data.places.front()) +
-         (table.empty() ? "" : " --table " + shell_word(table));
-}
 
 MapTask map_task_of(const Prepared& prepared, const LabelledImages& images) {
   const AutoRequest& request = prepared.request;

@@ -11,7 +11,6 @@ namespace frag::trainer {
 extern const TaskKind kTaskOfPixels;
 
 // What the task of objects has in common with it.
-std::string data_of_test_for_maps(const Prepared& prepared);
 MapTask map_task_of(const Prepared& prepared, const LabelledImages& images);
 Judged judged_maps(PixelClassifier& classifier, const PixelTest& test, const AutoRequest& request);
 

@@ -66,8 +66,6 @@ class LearningTask {
   LearningTask(const LearningTask&) = delete;
   LearningTask& operator=(const LearningTask&) = delete;
 
-  // What `fragtrain eval` must be given for the split test.
-  virtual std::string data_of_test() const = 0;
   // Tells its choices. False if the images have kept their dyes for a network that cannot be
   // trained; the last choice then says why.
   virtual bool plan() = 0;

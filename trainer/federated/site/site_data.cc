@@ -15,6 +15,7 @@
 #include "libfrag/weights/model_weights.h"
 #include "trainer/auto/plan/choices.h"
 #include "trainer/auto/prepare/preparing.h"
+#include "trainer/auto/task/learned_sources.h"
 
 namespace frag::trainer {
 namespace {
@@ -95,20 +96,19 @@ SiteData::SiteData(const SiteChoices& choices, const SiteTask& task,
     : choices_(choices), task_(task), prepared_(prepare_site(choices.data, task, work)) {
   match_classes();
   const SourceTable& sources = prepared_.folder->catalog().sources();
-  for (std::size_t i = 0; i < sources.size(); ++i)
-    images_.push_back({classes_.at(sources.class_number(i)).label, prepared_.groups[i]});
-  if (!prepared_.learned_splits.empty()) {
-    tell_choice({"split", prepared_.learned_splits,
-                 "the test folder takes no part, so fragtrain eval can test on it"});
-    for (std::size_t i = 0; i < sources.size(); ++i) {
-      if (sources.split(i) == "test") images_[i].label = kWithheld;
-    }
+  const std::vector<std::uint32_t> learned = learned_sources(prepared_, "");
+  for (const std::uint32_t group : prepared_.groups) images_.push_back({kWithheld, group});
+  for (const std::uint32_t i : learned)
+    images_[i].label = classes_.at(sources.class_number(i)).label;
+  if (std::vector splits = prepared_.folder->catalog().splits(); std::erase(splits, "test") > 0) {
+    tell_choice({"split", join(splits, ","),
+                 "the split test takes no part, so fragtrain eval can test on it"});
   }
   folds_ = make_folds();
   for (std::size_t i = 0; i < images_.size(); ++i) {
     if (folds_[i] == kWithheld) images_[i].label = kWithheld;
   }
-  count_classes();
+  count_classes(learned);
   if (std::ranges::count(own_classes(), true) > 0) return;
   throw sums::Refusal(
       "it withholds all of its classes",
@@ -139,11 +139,10 @@ void SiteData::match_classes() {
   }
 }
 
-void SiteData::count_classes() {
+void SiteData::count_classes(const std::vector<std::uint32_t>& learned) {
   const SourceTable& sources = prepared_.folder->catalog().sources();
   std::vector<std::set<std::uint32_t>> groups(classes_.size()), folds(classes_.size());
-  for (std::size_t i = 0; i < sources.size(); ++i) {
-    if (!prepared_.learned_splits.empty() && sources.split(i) == "test") continue;
+  for (const std::uint32_t i : learned) {
     const std::uint32_t own = sources.class_number(i);
     ++classes_[own].images;
     groups[own].insert(images_[i].group);

@@ -64,7 +64,7 @@ class SiteData {
  private:
   std::vector<std::uint32_t> make_folds() const;
   void match_classes();
-  void count_classes();
+  void count_classes(const std::vector<std::uint32_t>& learned);
 
   const SiteChoices choices_;
   const SiteTask task_;
