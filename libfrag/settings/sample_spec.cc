@@ -192,7 +192,7 @@ bool disjoint(const SampleSpec& training, const SampleSpec& testing) {
   const bool sides = training.side == SampleSide::train && testing.side == SampleSide::test;
   const bool same_draw = training.seed == testing.seed &&
                          training.holdout_round.value_or(0) == testing.holdout_round.value_or(0);
-  return sides && same_draw && testing.holdout <= training.holdout;
+  return sides && same_draw && testing.holdout > 0 && testing.holdout <= training.holdout;
 }
 
 std::string describe_pool(const SampleSpec& spec) {

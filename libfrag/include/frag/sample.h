@@ -61,8 +61,8 @@ struct SampleSpec {
   std::uint32_t keep = 750;
   // Share of each class's groups to set aside, in [0, 999]. Must be 0 if `fold` is set.
   std::uint32_t holdout = 0;
-  // Selects the groups of `holdout`, which must not be 0. If it is constant, the same groups are
-  // set aside in every round. Default: `round`.
+  // Selects the groups of `holdout`, which must not be 0. The same groups are set aside in every
+  // round. Default: 0.
   std::optional<std::uint64_t> holdout_round{};
   SampleSide side = SampleSide::train;  // test requires `holdout` or `fold`
   // The fold to set aside, instead of a split.
