@@ -167,8 +167,10 @@ std::map<std::string, std::uint32_t> split_by_shares(std::span<const SplitGroup>
     shares[0] += shares[1];
     shares[1] = 0;
   }
-  const std::vector<std::uint32_t> chosen = balance_groups(
-      groups, shares, seed, splitter >= Splitter::v3 && splits.front().name == "train");
+  const std::vector<std::uint32_t> chosen =
+      balance_groups(groups, shares, seed,
+                     {.first_needs_all = splitter >= Splitter::v3 && splits.front().name == "train",
+                      .last_is_test = splitter >= Splitter::v4 && splits.back().name == "test"});
   std::map<std::string, std::uint32_t> split_of;
   for (std::size_t i = 0; i < groups.size(); ++i) split_of[groups[i].name] = chosen[i];
   return split_of;

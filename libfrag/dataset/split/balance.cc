@@ -18,6 +18,8 @@ constexpr int kShareBits = 30;
 __extension__ using Cost = __int128;
 // A split without a class costs more than all differences between shares together.
 constexpr Cost kMissing = Cost{1} << 90;
+// So does each group that the test is short of, but less than that.
+constexpr Cost kShort = Cost{1} << 78;
 
 // The search is repeated up to kStarts times, as long as it has done less than kMostWork. Work is
 // the number of shares of a class in a split that were computed: a million takes milliseconds.
@@ -38,6 +40,7 @@ struct Problem {
   std::vector<std::vector<Portion>> portions;  // by group
   std::vector<std::uint64_t> keys;             // by group
   std::vector<std::size_t> open;               // groups without a settled split
+  std::vector<std::int64_t> tested;            // by row: the groups that the last split needs
   bool first_needs_all = false;
 };
 
@@ -48,6 +51,7 @@ class Balance {
       : groups_(problem.portions),
         rows_(problem.rows),
         wanted_(problem.wanted),
+        tested_(problem.tested),
         weight_of_first_(problem.first_needs_all ? rows_ * wanted_.size() : 1),
         cells_(rows_ * wanted_.size()),
         split_of_(groups_.size()) {}
@@ -118,6 +122,7 @@ class Balance {
 
   // How the cost changes if the group is added to (sign 1) or taken from (sign -1) the split.
   Cost cost_of(std::size_t group, std::uint32_t split, int sign, Cost missing = kMissing) {
+    const bool counts_groups = missing > 0 && split + 1 == wanted_.size();
     if (split == 0) missing *= weight_of_first_;
     Cost cost = 0;
     for (const Portion& portion : groups_[group]) {
@@ -126,6 +131,8 @@ class Balance {
       cost += after * after - before * before;
       if (at.groups == 0) cost -= missing;
       if (at.groups + sign == 0) cost += missing;
+      if (counts_groups && std::max(at.groups, at.groups + sign) <= tested_[portion.row])
+        cost -= sign * kShort;
     }
     work_ += groups_[group].size();
     return cost;
@@ -177,7 +184,7 @@ class Balance {
 
   const std::vector<std::vector<Portion>>& groups_;
   const std::size_t rows_;
-  const std::span<const std::int64_t> wanted_;
+  const std::span<const std::int64_t> wanted_, tested_;
   const std::size_t weight_of_first_;  // of a class that the first split lacks
   std::vector<Cell> cells_;            // by split, then row
   std::vector<std::uint32_t> split_of_;
@@ -188,6 +195,7 @@ class Balance {
 struct ClassSize {
   std::size_t row = 0;
   std::uint64_t fragments = 0;
+  std::int64_t groups = 0;
 };
 
 std::map<std::uint32_t, ClassSize> sizes_of(std::span<const SplitGroup> groups) {
@@ -196,6 +204,7 @@ std::map<std::uint32_t, ClassSize> sizes_of(std::span<const SplitGroup> groups) 
     for (const auto& [number, fragments] : group.fragments) {
       if (fragments == 0) continue;
       sizes[number].fragments += fragments;
+      ++sizes[number].groups;
     }
   }
   std::size_t row = 0;
@@ -208,7 +217,7 @@ std::int64_t share_of_all(std::uint64_t part, std::uint64_t all) {
 }
 
 Problem describe(std::span<const SplitGroup> groups, std::span<const double> shares,
-                 std::uint64_t seed) {
+                 std::uint64_t seed, SplitNeeds needs) {
   const std::map<std::uint32_t, ClassSize> sizes = sizes_of(groups);
   std::uint64_t all = 0;
   for (const auto& [number, size] : sizes) all += size.fragments;
@@ -217,6 +226,12 @@ Problem describe(std::span<const SplitGroup> groups, std::span<const double> sha
   for (const double share : shares)
     problem.wanted.push_back(std::llround(std::ldexp(share, kShareBits)));
   problem.rows = sizes.size() + 1;
+  problem.first_needs_all = needs.first_needs_all;
+  problem.tested.resize(problem.rows);
+  for (const auto& [number, size] : sizes) {
+    if (needs.last_is_test && size.groups >= kGroupsToTest)
+      problem.tested[size.row] = kTestedGroups;
+  }
   for (const SplitGroup& group : groups) {
     if (!group.split) problem.open.push_back(problem.portions.size());
     std::vector<Portion>& portions = problem.portions.emplace_back();
@@ -255,10 +270,9 @@ std::vector<std::size_t> order_of(const Problem& problem, std::uint64_t start) {
 
 std::vector<std::uint32_t> balance_groups(std::span<const SplitGroup> groups,
                                           std::span<const double> shares, std::uint64_t seed,
-                                          bool first_needs_all) {
+                                          SplitNeeds needs) {
   if (shares.size() == 1) return std::vector<std::uint32_t>(groups.size(), 0);
-  Problem problem = describe(groups, shares, seed);
-  problem.first_needs_all = first_needs_all;
+  const Problem problem = describe(groups, shares, seed, needs);
   Balance settled(problem);
   for (std::size_t i = 0; i < groups.size(); ++i) {
     if (groups[i].split) settled.put(i, *groups[i].split);

@@ -2,10 +2,12 @@
 #include "libfrag/ingest/split/splits.h"
 
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/split/balance.h"
 
 namespace frag {
 namespace {
@@ -33,9 +35,30 @@ std::uint32_t number_of_split(const std::vector<SplitShare>& splits, const std::
                   "; state the split of every image, or only splits from this list");
 }
 
+bool has_default_shares(const Recipe& recipe) {
+  return recipe.split == Recipe().split;
+}
+
+// Whether the test has just the groups that Splitter::v4 owes to a class.
+bool has_least_test(const Catalog& catalog) {
+  const SourceTable& sources = catalog.sources();
+  std::map<std::uint32_t, std::set<std::string_view>> all, tested;  // by class
+  for (std::uint32_t i = 0; i < sources.size(); ++i) {
+    for (const ClassRun& run : catalog.has_masks() ? catalog.mask_runs(i) : catalog.runs(i)) {
+      if (run.count == 0) continue;
+      all[run.class_number].insert(sources.group(i));
+      if (sources.split(i) == "test") tested[run.class_number].insert(sources.group(i));
+    }
+  }
+  return std::ranges::any_of(tested, [&](const auto& one) {
+    return std::ssize(one.second) == kTestedGroups && std::ssize(all[one.first]) >= kGroupsToTest;
+  });
+}
+
 }  // namespace
 
 Splitter splitter_for(const Tables& tables) {
+  if (has_default_shares(tables.recipe)) return Splitter::v4;
   const bool divides = parse_split(tables.recipe.split).size() > 1;
   return divides && !tables.mask_classes.empty() ? Splitter::v3 : Splitter::v2;
 }
@@ -84,7 +107,14 @@ std::string note_on_splits(const Catalog& catalog) {
     if (split == splits.end()) return {};  // the labels state the splits
     for (const ClassRun& run : catalog.runs(i)) fragments[split - splits.begin()] += run.count;
   }
-  return note_on_splits(splits, fragments);
+  std::string note = note_on_splits(splits, fragments);
+  // A test that has grown to its three groups is as intended.
+  const bool has_grown = static_cast<double>(fragments.back()) >
+                         splits.back().share * static_cast<double>(catalog.kept());
+  if (note.empty() ||
+      (has_default_shares(catalog.recipe()) && has_grown && has_least_test(catalog)))
+    return {};
+  return note;
 }
 
 }  // namespace frag

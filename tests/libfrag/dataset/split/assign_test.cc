@@ -2,6 +2,7 @@
 #include "libfrag/dataset/split/assign.h"
 
 #include <algorithm>
+#include <array>
 #include <catch2/catch.hpp>
 #include <map>
 #include <set>
@@ -206,6 +207,29 @@ TEST_CASE("a class that dominates few groups but occurs in many does not stop th
     used.insert(splits[i]);
   }
   CHECK(used.size() == 3);
+}
+
+TEST_CASE("split: with splitter 4, the test has three groups of each class that has ten") {
+  SplitMix64 random(6);
+  for (std::uint64_t seed = 0; seed < 60; ++seed) {
+    const std::array<std::uint64_t, 4> groups{10, 10 + random.below(12), 3 + random.below(7),
+                                              seed == 0 ? 60'000 : 1 + random.below(40)};
+    std::vector<SplitItem> items;
+    for (std::uint32_t c = 0; c < groups.size(); ++c) {
+      // With an odd seed, the groups have several classes.
+      const std::string name = seed % 2 == 1 ? "g" : "c" + std::to_string(c) + "-";
+      for (std::uint64_t i = 0; i < groups[c]; ++i)
+        items.push_back({name + std::to_string(i), c, 1 + random.below(500)});
+    }
+    const auto splits = choose_splits(items, parse_split("70/15/15"), seed, Splitter::v4);
+    std::array<std::array<std::uint64_t, 3>, 4> counts{};
+    for (std::size_t i = 0; i < items.size(); ++i) ++counts[items[i].class_number][splits[i]];
+    for (std::size_t c = 0; c < groups.size(); ++c) {
+      CAPTURE(seed, c);
+      REQUIRE(counts[c][0] > 0);
+      if (groups[c] >= 10) REQUIRE((counts[c][1] > 0 && counts[c][2] >= 3));
+    }
+  }
 }
 
 TEST_CASE("split: with splitter 3, train has every class") {
