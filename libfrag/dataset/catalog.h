@@ -68,6 +68,12 @@ class Catalog {
   // sources.
   const std::vector<std::string>& splits() const { return splits_; }
   const SourceTable& sources() const { return tables_.sources; }
+  // The first source of a source's group. Tars name groups so, since their names may be personal.
+  std::uint32_t group_number(std::uint32_t source) const {
+    return has_groups() ? group_numbers_[source] : source;
+  }
+  // Whether any group has several sources.
+  bool has_groups() const { return !group_numbers_.empty(); }
   const std::vector<Shard>& shards() const { return tables_.shards; }
   // The image folder if the images are not in the store; otherwise empty.
   const std::string& in_place() const { return tables_.in_place; }
@@ -108,8 +114,9 @@ class Catalog {
   std::string id_;
   Tables tables_;
   std::vector<std::string> splits_;
-  std::vector<Tiling> tilings_;           // one per source size
-  std::vector<std::uint32_t> tiling_of_;  // index into tilings_, per source
+  std::vector<Tiling> tilings_;               // one per source size
+  std::vector<std::uint32_t> tiling_of_;      // index into tilings_, per source
+  std::vector<std::uint32_t> group_numbers_;  // per source, if has_groups()
   std::uint64_t kept_ = 0;
   std::string without_masks_;
 };

@@ -84,7 +84,8 @@ std::optional<std::uint64_t> MemberTexts::find_of_each() const {
   Lengths splits;
   for (const std::string& split : catalog_.splits()) splits.add(Json(split).dump().size());
   const Lengths classes = lengths_of(classes_), angles = lengths_of(angles_);
-  constexpr std::size_t kNumbers = 4 * 20 + 2 * 7;  // id, source, row, column; the frame's edges
+  constexpr std::size_t kNumbers =
+      3 * 20 + 2 * 10 + 2 * 7;  // id, row, column; source, group; edges
   const std::size_t fixed = shortest.size() - classes_[0].size() -
                             angles_[first.tile.angle].size() -
                             Json(sources.split(first.source)).dump().size();

@@ -20,15 +20,15 @@ void pack_coordinates(PackJob& job) {
     file.write(line);
     sha.update(line);
   };
-  write(fragment_columns() + "," + corner_columns() + ",file\n");
+  write(fragment_columns() + "," + corner_columns() + ",file,group\n");
   for (const PackedSplit& split : job.manifest.splits) {
     const PackOrder& order = job.orders.at(split.name);
     for (std::uint64_t position = 0; position < order.size(); ++position) {
       if (position % 1024 == 0) throw_if_stopped();
       const FragmentId id = order.at(position);
-      const std::string stored = catalog.sources()[catalog.source_of(id)].file.name;
+      const Source source = catalog.sources()[catalog.source_of(id)];
       write(fragment_cells(catalog, id) + "," + corner_cells(catalog, id) + "," +
-            csv_field(stored) + "\n");
+            csv_field(source.file.name) + "," + csv_field(source.group) + "\n");
       job.progress.add(1);
     }
   }

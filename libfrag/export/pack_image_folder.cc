@@ -8,6 +8,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 
 #include "libfrag/base/digest.h"
@@ -69,14 +70,17 @@ class GrowingFolder {
         split_(split),
         class_folders_(class_folders),
         folder_(job.options.folder / unfinished_folder_name(split.name, job.part())) {
+    const std::string titles =
+        "file_name,xxh3," + fragment_columns() +
+        (job.options.masks ? join({"", kMaskFileColumn, kMaskDigestColumn}, ",") : "") + ",group\n";
     std::error_code absent;
     const std::uint64_t there = fs::file_size(folder_ / kTable, absent);
-    if (absent || there < split.table_bytes) split_.written = split_.table_bytes = 0;
+    if (absent || there < std::max<std::uint64_t>(split.table_bytes, titles.size()) ||
+        FileReader(folder_ / kTable).read(0, titles.size()) != titles)
+      split_.written = split_.table_bytes = 0;
     for (const std::string& name : class_folders) make_folders(folder_ / name);
     table_ = std::make_unique<PlainFile>(folder_ / kTable, split_.table_bytes);
-    if (split_.table_bytes > 0) return;
-    append("file_name,xxh3," + fragment_columns());
-    append(job.options.masks ? join({"", kMaskFileColumn, kMaskDigestColumn}, ",") + "\n" : "\n");
+    if (split_.table_bytes == 0) append(titles);
   }
 
   // Writes the file and makes its table row; called from any thread.
@@ -98,7 +102,8 @@ class GrowingFolder {
           "," + write(of_class + "/" + sample_key(id) + "." + mask_extension(recipe.format),
                       encode_pixels(mask, format_of_masks(recipe.format)));
     }
-    row.description += "\n";
+    row.description +=
+        "," + csv_field(std::string(catalog.sources().group(catalog.source_of(id)))) + "\n";
     return row;
   }
 

@@ -43,7 +43,7 @@ std::string unfinished_folder_name(const std::string& split, const PackPart& par
 std::string image_file_name(const std::string& class_folder, const std::string& key,
                             SampleFormat format);
 
-// The last columns of metadata.csv in an export with masks. Hugging Face's loader reads a column
+// The further columns of metadata.csv in an export with masks. Hugging Face's loader reads a column
 // whose title ends like this one as images.
 inline constexpr const char* kMaskFileColumn = "mask_file_name";
 inline constexpr const char* kMaskDigestColumn = "mask_xxh3";

@@ -6,7 +6,6 @@
 #include <cstdio>
 #include <memory>
 #include <string_view>
-#include <unordered_map>
 
 #include "libfrag/export/fragment_stream.h"
 #include "libfrag/export/pack_layouts.h"
@@ -19,16 +18,6 @@ std::string shard_stem(const std::string& split, const PackPart& part, std::uint
   std::array<char, 24> digits{};
   std::snprintf(digits.data(), digits.size(), "-%06llu", static_cast<unsigned long long>(number));
   return safe_file_name(split) + part_suffix(part.number, part.count) + digits.data();
-}
-
-// For each source, the first source of its group: groups are exported as numbers, since names may
-// be personal.
-std::vector<std::uint32_t> group_numbers(const SourceTable& sources) {
-  std::unordered_map<std::string_view, std::uint32_t> first;
-  std::vector<std::uint32_t> numbers;
-  for (std::uint32_t i = 0; i < sources.size(); ++i)
-    numbers.push_back(first.try_emplace(sources.group(i), i).first->second);
-  return numbers;
 }
 
 // The shards of one split.
@@ -87,7 +76,6 @@ class ShardFamily {
 void pack_shards(PackJob& job) {
   const Catalog& catalog = job.dataset.catalog();
   const PackRecipe& recipe = job.manifest.recipe;
-  const std::vector<std::uint32_t> groups = group_numbers(catalog.sources());
   for (PackedSplit& split : job.manifest.splits) {
     ShardFamily shards(job, split);
     FragmentStream<EncodedFragment> stream;
@@ -97,7 +85,7 @@ void pack_shards(PackJob& job) {
     };
     stream.write = [&](EncodedFragment& fragment) {
       const std::uint32_t source = catalog.source_of(fragment.id);
-      shards.take(fragment, groups[source], to_text(keys_of(catalog, source)));
+      shards.take(fragment, catalog.group_number(source), to_text(keys_of(catalog, source)));
     };
     stream_fragments(job.dataset, job.orders.at(split.name), split.written,
                      job.options.memory_bytes, stream);

@@ -138,6 +138,7 @@ void append_description(std::string& out, const Catalog& catalog, FragmentId id,
   number("{\"id\":", id);
   out.append(",\"class\":").append(texts.class_name);
   number(",\"source\":", address.source);
+  if (catalog.has_groups()) number(",\"group\":", catalog.group_number(address.source));
   out.append(",\"split\":").append(texts.split);
   out.append(",\"angle\":").append(texts.angle);
   number(",\"row\":", address.tile.row);

@@ -9,6 +9,7 @@
 //   {"id":17,"class":"cells","source":3,"split":"train","angle":45.0,"row":2,"column":5,
 //    "width":256,"height":256,"channels":1,"bits":8,"pixels":"<xxh3-128>","picture":"<xxh3-128>"}
 //
+// If Catalog::has_groups(), "group" follows "source", with its Catalog::group_number().
 // If masks are asked for, KEY.mask.png follows the image, or KEY.mask.raw a raw one, and the JSON
 // ends with the digest of its pixels under the key "mask".
 #pragma once

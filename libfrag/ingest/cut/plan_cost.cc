@@ -213,7 +213,8 @@ class CostMeter {
   void write_row(FragmentId id) {
     const Watch writing;
     const std::string row = fragment_cells(planned_, id) + "," + corner_cells(planned_, id) + "," +
-                            stored_name(0, ".jpg") + "\n";
+                            stored_name(0, ".jpg") + "," +
+                            planned_.sources()[planned_.source_of(id)].group + "\n";
     writing_.add(writing.seconds());
     row_bytes_ += static_cast<double>(row.size());
   }

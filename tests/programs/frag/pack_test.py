@@ -135,6 +135,32 @@ def check_coordinates(dataset):
         assert numpy.abs(seen.astype(int) - pixels[int(row["id"])]).mean() < 1.5, row
 
 
+def check_specimens():
+    """Every export says which fragments show one specimen."""
+    with open("pairs.csv", "w") as table:
+        names = sorted(os.path.relpath(path, "images") for path in glob.glob("images/*/*"))
+        table.write("source,group\n" + "".join(f"{n},p{i // 2}\n" for i, n in enumerate(names)))
+    run("cut", "images", "paired", "--tile", "64", "--angles", "0", "--split", "train")
+    run("split", "paired", "--groups", "pairs.csv")
+    with open("paired/sources.jsonl") as lines:
+        sources = [json.loads(line) for line in lines]
+    groups = [one["group"] for one in sources]
+    assert len(set(groups)) == len(groups) / 2
+    run("sample", "paired", "-o", "paired.tar")
+    run("pack", "paired", "-o", "paired-shards")
+    for path in "paired.tar", "paired-shards/train-000000.tar":
+        for _, one in samples(path):
+            said = json.loads(one["json"])
+            assert said["group"] == groups.index(groups[said["source"]]), said
+    for layout, file in ("imagefolder", "train/metadata.csv"), ("coordinates", "coordinates.csv"):
+        run("pack", "paired", "-o", layout, "--layout", layout)
+        with open(f"{layout}/{file}", newline="") as table:
+            rows = list(csv.DictReader(table))
+        assert list(rows[0])[-1] == "group"
+        pairs = {(row["source"], row["group"]) for row in rows}
+        assert pairs == {(one["name"], one["group"]) for one in sources}
+
+
 def flip(path):
     with open(path, "r+b") as file:
         middle = os.path.getsize(path) // 2
@@ -181,6 +207,7 @@ with tempfile.TemporaryDirectory() as work:
     check_mixing()
     check_image_folder("gray")
     check_coordinates("gray")
+    check_specimens()
     check_flips(["gray", "shards", "folders", "places"])
 print("exports read and checked")
 sys.exit(0)
