@@ -250,7 +250,7 @@ void run(PlanOptions& options) {
                                                      .keys = options.recipe.keys,
                                                      .survey = !options.survey.is_off}));
     settled = settle_recipe(surveyed.recipe(), surveyed.images());
-    plan = plan_folder(surveyed.images(), recipe);
+    plan = plan_folder(surveyed.images(), recipe, !options.survey.is_off);
     plan.notes.append_range(surveyed.all_notes());
     if (!options.table_folder.empty())
       plan.notes.push_back(write_planned_table(options.table_folder, surveyed.images(), recipe));

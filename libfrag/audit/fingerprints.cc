@@ -76,6 +76,8 @@ Fingerprint fingerprint_in(const FingerprintRecord& record) {
   return print;
 }
 
+}  // namespace
+
 Fingerprint fingerprint_of(const Image& picture, FingerprintParts parts) {
   Fingerprint print;
   print.is_worth_keeping = picture.width() * picture.height() >= View::kEdge * View::kEdge;
@@ -92,8 +94,6 @@ Fingerprint fingerprint_of(const Image& picture, FingerprintParts parts) {
   if (parts.keypoints) print.keypoints = keypoints_of(reduced);
   return print;
 }
-
-}  // namespace
 
 fs::path fingerprints_file_of(const fs::path& dataset) {
   return (dataset.has_filename() ? dataset : dataset.parent_path()).string() + ".fingerprints";

@@ -35,6 +35,8 @@ struct Fingerprint {
   bool is_worth_keeping = true;
 };
 
+Fingerprint fingerprint_of(const Image& picture, FingerprintParts parts);
+
 std::filesystem::path fingerprints_file_of(const std::filesystem::path& dataset);
 
 // By the digests of pixels. lacks() and add() may be called on several threads.

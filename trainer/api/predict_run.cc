@@ -252,8 +252,12 @@ void PredictRun::take(std::span<const Picture> pictures, PredictProgress& progre
 
 void PredictRun::remark_on_verdict() const {
   if (card_.verdict.is_null()) return;
-  if (verdict_of_figures(card_.verdict, card_.classes, "the model card").no_better_than_chance)
+  const Verdict verdict = verdict_of_figures(card_.verdict, card_.classes, "the model card");
+  if (verdict.no_better_than_chance)
     tell_warning("in its test, this model was no better than chance; do not rely on it");
+  if (verdict.warns_of("small_test"))
+    tell_warning(
+        "the test of this model was too small to tell it from guessing; check its answers");
 }
 
 void PredictRun::leave_out(const std::string& name, const Notice& reason) {

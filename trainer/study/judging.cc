@@ -192,6 +192,8 @@ void judge_measures(Study& study) {
   verdict.classes.resize(model.classes.size());
   if (verdict.no_better_than_chance)
     tell_warning("in its test, the model was no better than chance");
+  if (verdict.warns_of("small_test"))
+    tell_warning("the test of the model was too small to tell it from guessing");
   for (StudyMeasure& one : study.measures) {
     const ClassVerdict& test = verdict.classes[one.number];
     one.is_of_regions() ? judge_objects(one, verdict, test.sizes, study)

@@ -71,7 +71,8 @@ void add_coverage(Plan& plan, const Recipe& recipe, const std::vector<Angle>& an
 
 class Planner {
  public:
-  explicit Planner(const Recipe& recipe) : recipe_(recipe), counter_(recipe) {
+  explicit Planner(const Recipe& recipe, bool searches = false)
+      : recipe_(recipe), searches_(searches), counter_(recipe) {
     plan_.upper_bounds = recipe.leaves_out() || recipe.labels.within_sources();
     for (const Angle& angle : counter_.angles()) plan_.angles.push_back({angle.millidegrees, 0});
   }
@@ -171,13 +172,14 @@ class Planner {
     }
     note(note_on_scales(catalog));
     std::vector<UnusedImage> damaged;
-    plan_.cost = measure_cost(catalog, entries_, damaged);
+    plan_.cost = measure_cost(catalog, searches_, entries_, damaged);
     for (const UnusedImage& image : damaged)
       note("frag cut would leave out " + image.name + ": " + image.reason.text() +
            "; there may be more, because a plan decodes only a few images");
   }
 
   const Recipe& recipe_;
+  const bool searches_;
   Counter counter_;
   Plan plan_;
   SizeCounts sizes_;
@@ -203,11 +205,11 @@ Plan plan_size(std::int64_t width, std::int64_t height, std::uint64_t sources,
   return planner.finish();
 }
 
-Plan plan_folder(const std::filesystem::path& images, const Recipe& recipe) {
+Plan plan_folder(const std::filesystem::path& images, const Recipe& recipe, bool searches) {
   recipe.validate();
   Survey survey = survey_images(images, recipe, "plan");
   const SourceScan& scan = survey.scan;
-  Planner planner(recipe);
+  Planner planner(recipe, searches);
   for (const Notice& note : scan.notes) planner.note(note);
   planner.note(note_on_unlisted(scan));
   planner.note(note_on_shares(recipe.split));

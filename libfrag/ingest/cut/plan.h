@@ -83,8 +83,9 @@ inline constexpr std::size_t kPlannedSizes = 5;
 Plan plan_size(std::int64_t width, std::int64_t height, std::uint64_t sources,
                const Recipe& recipe);
 
-// Reads the headers of all images and decodes a few. Splits are those that cut() would choose; if
-// it would refuse, split_problem says why. Errors as scan_sources().
-Plan plan_folder(const std::filesystem::path& images, const Recipe& recipe);
+// Reads the headers of all images and decodes a few. Splits are those that cut() would choose for
+// the stated groups; if it would refuse, split_problem says why. With `searches`, the time includes
+// the search for specimens. Errors as scan_sources().
+Plan plan_folder(const std::filesystem::path& images, const Recipe& recipe, bool searches = false);
 
 }  // namespace frag

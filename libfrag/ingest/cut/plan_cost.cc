@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/audit/resemblances.h"
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/file.h"
@@ -110,9 +111,9 @@ class ShardMeter {
 
 class CostMeter {
  public:
-  CostMeter(const Catalog& planned, std::span<const LabelledFile* const> entries,
+  CostMeter(const Catalog& planned, bool searches, std::span<const LabelledFile* const> entries,
             std::vector<UnusedImage>& unusable)
-      : planned_(planned), entries_(entries), unusable_(unusable) {}
+      : planned_(planned), searches_(searches), entries_(entries), unusable_(unusable) {}
 
   std::optional<PlanCost> run() {
     const std::uint64_t sources = planned_.sources().size();
@@ -171,6 +172,12 @@ class CostMeter {
     const Watch decoding;
     const Image image = SourcePixels(file, examined.sources.front().row, planned_.recipe()).whole();
     const double decoded = decoding.seconds();
+    if (searches_) {
+      const Watch searching;
+      const Sought sought = planned_.recipe().group.empty() ? Sought::overlaps : Sought::copies;
+      fingerprint_of(image, parts_needed(sought, planned_.sources().size()));
+      searching_.add(searching.seconds());
+    }
     add(reading_, static_cast<double>(examined.sources.front().row.file.bytes), opened);
     add(examining_, pixels, both - opened);
     add(decoding_, static_cast<double>(image.width() * image.height()), decoded);
@@ -240,7 +247,9 @@ class CostMeter {
     }
     const double threads = cost.threads, reading = reading_.scaled(file_bytes);
     const auto fragments = static_cast<double>(planned_.fragments());
-    cost.cut_seconds = (reading + examining_.scaled(pixels)) / threads;
+    // Comparing the fingerprints takes about half as long as making them.
+    const double search = searches_ ? 1.5 * searching_.of(static_cast<double>(table.size())) : 0;
+    cost.cut_seconds = (reading + examining_.scaled(pixels) + search) / threads;
     const double rendered = reading + decoding_.scaled(pixels) + rendering_.of(fragments);
     for (const ShardMeter& shards : shards_) {
       if (const auto one = shards.total(fragments, rendered, threads)) cost.exports.push_back(*one);
@@ -252,12 +261,13 @@ class CostMeter {
   }
 
   const Catalog& planned_;
+  const bool searches_;
   const std::span<const LabelledFile* const> entries_;
   std::vector<UnusedImage>& unusable_;
   std::uint64_t measured_ = 0, fragments_ = 0;
   Work reading_;               // in bytes of files
   Work examining_, decoding_;  // in pixels
-  RepeatedWork rendering_, writing_;
+  RepeatedWork rendering_, writing_, searching_;
   std::array<ShardMeter, 3> shards_{ShardMeter(SampleFormat::raw), ShardMeter(SampleFormat::png),
                                     ShardMeter(SampleFormat::jpg)};
   double row_bytes_ = 0;
@@ -265,10 +275,10 @@ class CostMeter {
 
 }  // namespace
 
-std::optional<PlanCost> measure_cost(const Catalog& planned,
+std::optional<PlanCost> measure_cost(const Catalog& planned, bool searches,
                                      std::span<const LabelledFile* const> entries,
                                      std::vector<UnusedImage>& unusable) {
-  return CostMeter(planned, entries, unusable).run();
+  return CostMeter(planned, searches, entries, unusable).run();
 }
 
 }  // namespace frag

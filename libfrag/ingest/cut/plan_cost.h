@@ -17,7 +17,7 @@ namespace frag {
 // `planned` is the catalogue of the dataset that would be made; `entries` are the image entries of
 // its sources. nullopt if no source can be measured because all are too large or damaged. Adds the
 // images that turn out to be unusable to `unusable`. Single-threaded.
-std::optional<PlanCost> measure_cost(const Catalog& planned,
+std::optional<PlanCost> measure_cost(const Catalog& planned, bool searches,
                                      std::span<const LabelledFile* const> entries,
                                      std::vector<UnusedImage>& unusable);
 

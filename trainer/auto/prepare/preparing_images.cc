@@ -240,27 +240,22 @@ void describe_by_source(const Survey& survey, const Catalog& catalog, PreparedDa
   }
 }
 
-// Without a test folder, which `learned_splits` then leaves out.
+// Without the split test, unless there is no other.
 Workload workload_of_headers(const Survey& survey, const DataRequest& request,
-                             const std::string& learned_splits, const Recipe& recipe) {
+                             const Recipe& recipe) {
+  const bool has_only_test = std::ranges::all_of(
+      survey.scan.files, [](const LabelledFile& file) { return file.split == "test"; });
   Workload work{.images = {}, .searches_groups = request.may_search_groups(recipe)};
   std::set<std::string_view> classes;
   for (std::size_t i = 0; i < survey.headers.size(); ++i) {
     classes.insert(survey.scan.files[i].class_name);
     for (const ExaminedSource& source : survey.headers[i].sources) {
-      if (learned_splits.empty() || source.split != "test")
+      if (has_only_test || source.split != "test")
         work.images.push_back({source.row.width, source.row.height});
     }
   }
   work.classes = std::max(work.classes, classes.size());
   return work;
-}
-
-// As FolderSurvey::learned_splits.
-std::string splits_besides_test(const SourceScan& scan) {
-  std::set<std::string> splits;
-  for (const LabelledFile& file : scan.files) splits.insert(file.split.value_or("train"));
-  return splits.erase("test") > 0 ? join({splits.begin(), splits.end()}, ",") : "";
 }
 
 }  // namespace
@@ -302,7 +297,6 @@ SourceGroups cut_for_model(const DataRequest& asked, const fs::path& model, Prep
   Survey survey = survey_for_model(images, provisional);
   require_apart(images, fs::absolute(model), survey.scan);
   if (!request.allows_one_class) require_two_classes_in(survey, provisional.labels);
-  data.learned_splits = splits_besides_test(survey.scan);
   const SlideCount slides = count_slides(survey);
   if (data.is_for_maps() && slides.are_usual() && is_resolution_open(request)) {
     if (const auto size = resolution_for_slides(survey, provisional.labels, request.decoder)) {
@@ -333,8 +327,7 @@ SourceGroups cut_for_model(const DataRequest& asked, const fs::path& model, Prep
   data.stated_angles = AskedRecipe(request.recipe, request.keys).states("angles");
   if (!data.is_for_maps()) tell_tile(settled);
   tell_slides(slides, options);
-  request.before_working(workload_of_headers(survey, request, data.learned_splits, settled.recipe),
-                         settled.recipe);
+  request.before_working(workload_of_headers(survey, request, settled.recipe), settled.recipe);
 
   make_folders(model);
   request.before_writing();

@@ -88,8 +88,6 @@ struct PreparedData {
   // As `groups`, but without overlaps and hidden specimens. Empty if there are none.
   std::vector<std::uint32_t> image_groups;
   bool stated_tile = false, stated_angles = false;  // by the user, for the images that were cut
-  // If the survey has found a test folder: the other splits, as in "train,val".
-  std::string learned_splits;
   bool searched_groups = false;
   bool unknown_specimens = false;  // see SourceGroups::are_unknown
   Target target = Target::item;
