@@ -29,7 +29,7 @@ OPENING = """\
 # JSON outputs
 
 With `--json`, a command prints its result for other programs. These tables list the keys and types
-that the commands print in the tests. Later releases may add keys, but remove none.
+that the commands print in the tests. Later releases may add keys.
 
 `images[].class` is the key `class` in each item of the array `images`. A word in capitals, as in
 `probabilities.CLASS`, stands for names from your data. A key may be absent if it does not apply,

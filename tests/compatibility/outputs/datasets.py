@@ -58,7 +58,7 @@ def bad_images(seen):
 
 
 def leaks(seen):
-    """Each kind of leak that a cut lets through, a pair within one split, and warnings."""
+    """Each kind of leak that a literal cut lets through, a pair within one split, and warnings."""
     images = {
         "train/a/file": texture(1),
         "test/a/file": texture(1),
@@ -73,7 +73,8 @@ def leaks(seen):
     for name, pixels in images.items():
         write_image(f"leaky/{name}.pgm", pixels)
     write_image("leaky/test/a/pixels.pgm", texture(2), comment=b"# another file\n")
-    run(f"frag cut leaky leaky.frag {TILES} --labels '(?P<split>[^/]+)/(?P<class>[^/]+)/'")
+    labels = "'(?P<split>[^/]+)/(?P<class>[^/]+)/'"
+    run(f"frag cut leaky leaky.frag {TILES} --no-survey --labels {labels}")
     seen.json("frag check", "leaky.frag", statuses=(9,))
 
 

@@ -115,7 +115,7 @@ def table_of(dataset):
 
     def classes_of(row):
         if "mask" in row:
-            return sorted(row["mask"]["classes"], key=str)
+            return {one["name"]: one["pixels"] for one in row["mask"]["classes"]}
         return about["classes"][row["class"]]
 
     return {

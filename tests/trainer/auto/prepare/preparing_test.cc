@@ -138,7 +138,7 @@ TEST_CASE("the survey finds the test folder, and the model's recipe repeats its 
     test::write_png(dir / "images/set" / folder / "1.png", test::noise_image(64, 64, 1, ++seed));
   const PreparedData data = prepare_data({{dir / "images"}}, dir / "model");
   CHECK(join(data.folder->catalog().classes(), " ") == "a b");
-  CHECK(data.learned_splits == "train,val");
+  CHECK(splits_of(data).at("set/test/b/1.png") == "test");
   CHECK(data.groups.size() == 4);
   CHECK(cut({dir / "images", dir / "again", dir / "model" / kModelRecipe}).id == id_of(data));
 }
