@@ -117,6 +117,11 @@ class CandidateList {
     GroupCandidate* added = add(values);
     if (added == nullptr) return;
     if (is_setting) added->is_setting = true;
+    const auto is_bare = [](std::string_view value) {
+      return value.find_first_of("0123456789") == std::string_view::npos;
+    };
+    added->is_word = place != NamePlace::folders &&
+                     2 * std::ranges::count_if(values, is_bare) > std::ssize(values);
     const std::uint32_t example = pairs_of(added->groups).front().first;
     added->origin = (place == NamePlace::folders ? "folders like " : "parts of names like ") +
                     in_quotes(values[example]) + " in " + sources_.names[example];

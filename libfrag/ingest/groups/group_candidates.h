@@ -28,6 +28,8 @@ struct GroupCandidate {
   bool is_setting = false;
   // Its few values mix the classes, and no word says that they are specimens.
   bool may_be_splits = false;
+  // Most of its values are bare words in file names, such as "png" or the "P" of "C12P7".
+  bool is_word = false;
 };
 
 // Each divides the classes in another way, and joins some of their sources. The plainest come

@@ -17,6 +17,7 @@ constexpr double kLevelOfGroups = 0.01;
 // Less evidence makes groups coarser, since that cannot flatter a test.
 constexpr double kLevelOfCoarser = 0.05;
 constexpr double kLeastCorrelation = 0.04, kCorrelationAcrossClasses = 0.1, kClearCorrelation = 0.2;
+constexpr double kMostOfClass = 0.6;  // clearly more than one of two equal specimens has
 constexpr std::size_t kMostConfirmed = 48, kMostValuesOfFactor = 6, kProbedSources = 400;
 
 struct Confirmed : GroupCandidate {
@@ -75,11 +76,14 @@ class GroupFinder {
     const std::vector<Confirmed> standing = unexplained();
     HiddenGroups found{known};
     for (const Confirmed& one : coarsest_of(standing)) {
-      const Partition groups = united(found.groups, one.groups);
+      Partition groups = united(found.groups, one.groups);
       if (!found.taken.empty() &&
           !cohesion_among(groups, found.groups, classes_, appearances_, kLevelOfGroups)
-               .is_significant)
-        continue;
+               .is_significant) {
+        const Partition rest = of_lone_sources(one.groups, found.groups);
+        if (count_parts(rest) == rest.size()) continue;
+        groups = united(found.groups, rest);
+      }
       found.groups = groups;
       found.taken.push_back(one.evidence());
     }
@@ -164,9 +168,47 @@ class GroupFinder {
     return standing;
   }
 
+  // By class: the shares of its sources that are alone, and in its largest group. The highest ones.
+  std::pair<double, double> lopsidedness(const Partition& groups) const {
+    const Partition cells = intersected(groups, classes_);
+    std::vector<double> of_class(cells.size()), of_cell(cells.size()), alone(cells.size());
+    for (std::size_t i = 0; i < cells.size(); ++i) {
+      ++of_class[classes_[i]];
+      ++of_cell[cells[i]];
+    }
+    std::pair<double, double> most;
+    for (std::size_t i = 0; i < cells.size(); ++i) {
+      if (of_cell[i] == 1) ++alone[classes_[i]];
+      most = {std::max(most.first, alone[classes_[i]] / of_class[classes_[i]]),
+              std::max(most.second, of_cell[i] / of_class[classes_[i]])};
+    }
+    return most;
+  }
+
+  // If `taken` leaves much of a class alone, those sources join their `groups`, but no two parts of
+  // `taken` become one.
+  Partition of_lone_sources(const Partition& groups, const Partition& taken) const {
+    std::vector<std::uint32_t> sizes(taken.size());
+    for (const std::uint32_t part : taken) ++sizes[part];
+    Partition leader = groups;
+    for (std::uint32_t i = 0; i < groups.size(); ++i) {
+      if (sizes[taken[i]] > 1 && sizes[taken[leader[groups[i]]]] == 1) leader[groups[i]] = i;
+    }
+    const bool has_many = lopsidedness(taken).first > kMostOfClass;
+    return partition_by(groups.size(), [&](std::uint32_t i) {
+      return has_many && sizes[taken[i]] == 1 ? leader[groups[i]] : i;
+    });
+  }
+
   // Those that would flatter a test most come first.
   std::vector<Confirmed> coarsest_of(std::vector<Confirmed> standing) const {
     std::erase_if(standing, [](const Confirmed& one) { return one.is_setting; });
+    // A word that most of a class shares or lacks tells how files were named, not what they show.
+    const auto is_mere_word = [this](const Confirmed& one) {
+      const auto [alone, largest] = lopsidedness(one.groups);
+      return one.is_word && std::max(alone, largest) > kMostOfClass;
+    };
+    if (!std::ranges::all_of(standing, is_mere_word)) std::erase_if(standing, is_mere_word);
     std::vector<Confirmed> coarsest;
     for (const Confirmed& one : standing) {
       const auto holds = [&](const Confirmed& other) { return one.is_finer_than(other); };
