@@ -26,6 +26,16 @@ bool bears(const PlacedFile& file, const std::string& word) {
   return std::ranges::count(stretches_in(path), word) > 0;
 }
 
+// Whether the file has another word like this one, which may be another patient's. A found group
+// can hold several.
+bool bears_sibling(const PlacedFile& file, const std::string& word) {
+  const std::string path = normal_form(file.name);
+  return std::ranges::any_of(stretches_in(path), [&](std::string_view other) {
+    return without_numbers(other) == without_numbers(word) ||
+           (other.size() == word.size() && form_of(other) == form_of(word));
+  });
+}
+
 // The rule may spell a specimen otherwise than its user: "12" for "O12". Several files must have
 // the word, and all must be of one group.
 std::optional<std::string> group_that_bears(const std::string& word,
@@ -107,7 +117,8 @@ void NamedForWithdrawal::find_specimens(const Recipe& recipe,
     if (groups.contains(name) || first_of.contains(name)) continue;
     const std::optional<std::string> group = group_that_bears(name, files);
     for (const PlacedFile& file : files) {
-      if (group && file.group == group && (of_group[*group].size() <= 1 || bears(file, name)))
+      if (group && file.group == group &&
+          (bears(file, name) || (of_group[*group].size() <= 1 && !bears_sibling(file, name))))
         specimens_[file.name] = name;
     }
   }

@@ -158,6 +158,25 @@ def check_arrivals_across_folders():
     assert "would join two splits" in program("frag", "update", "in", "d.frag", status=3)
 
 
+def check_a_word_of_the_names_is_no_specimen():
+    """Most names of one class have a further letter, and those patients are brighter."""
+    for p, f in itertools.product(range(14), range(6)):
+        letter = "P1" if p % 2 or p < 10 else "Q"
+        pixels = field_of(p, f) // 2 + (0 if "P" in letter else 120)
+        save(f"in/{CLASSES[p % 2]}/patient-{p}{letter}_{f}.png", pixels)
+    cut()
+    assert len(parts("d.frag")) == 14 and not divided_patients()
+
+
+def check_withdrawal_spares_a_joined_patient():
+    rows = (f"{file[3:]},{p % 6}" for file, p in patients(BY_NAME).items())
+    write("pairs.csv", "\n".join(["source,group", *rows]))
+    cut("--groups", "pairs.csv")
+    program("frag", "withdraw", "d.frag", "--group", "patient-2")
+    left = {re.search(r"\d+", name)[0] for name in sources("d.frag")}
+    assert len(sources("d.frag")) == 44 and "2" not in left
+
+
 def check_repeated_cut():
     strangers("in/{c}-{i}.png")
     names = sorted(os.listdir("in"))
