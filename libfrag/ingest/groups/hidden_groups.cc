@@ -87,6 +87,16 @@ class GroupFinder {
       found.groups = groups;
       found.taken.push_back(one.evidence());
     }
+    // A patient may be one of few with images in two of the coarser groups. Joining those costs
+    // little, unlike joining by a factor that cuts across all of them.
+    for (const Confirmed& one : standing) {
+      if (one.is_setting || found.taken.empty()) continue;
+      const Partition groups = united(found.groups, one.groups);
+      const bool is_nearly_nested =
+          4 * count_parts(intersected(one.groups, found.groups)) <= 5 * count_parts(one.groups);
+      if (is_nearly_nested && 2 * count_parts(groups) > count_parts(found.groups))
+        found.groups = groups;
+    }
     std::vector<Appearance> rest(appearances_.begin(), appearances_.end());
     for (const Confirmed& one : standing) {
       if (!refines(one.cells, found.groups)) rest = apart_from(one.cells, rest);
