@@ -11,6 +11,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/ingest/groups/group_table.h"
 #include "libfrag/ingest/groups/source_groups.h"
+#include "libfrag/ingest/read/old_sources.h"
 #include "trainer/auto/plan/choices.h"
 
 namespace frag::trainer {
@@ -73,11 +74,24 @@ std::vector<std::uint32_t> numbers_of(const SourceNames& groups) {
 
 SourceGroups find_groups_of_dataset(const DatasetFolder& folder, const DataRequest& request) {
   Tables tables = folder.read_tables();
+  // Found groups bear a file's name. They stay in one fold, but the table says what is classified.
+  const bool has_own_items = request.keeps_groups && !request.groups.empty();
+  std::set<std::string> files;
+  SourceNames stored;
+  for (const Source& source : tables.sources) {
+    files.insert(file_of_source(source.name));
+    stored.push_back(source.group);
+  }
+  for (std::size_t i = 0; i < stored.size() && has_own_items; ++i) {
+    if (files.contains(stored[i]))
+      tables.sources.set_group(i, file_of_source(tables.sources[i].name));
+  }
   std::vector<bool> listed;
   if (!request.groups.empty()) listed = GroupTable(request.groups).apply(tables);
   Comparison comparison(folder.path(), &folder);
   SourceGroups groups =
       find_groups(tables, {}, {.listed = listed, .independent = request.independent}, comparison);
+  groups.united = unite_groups(groups.united, pairs_of(partition_of(stored)));
   if (!warn_of_splits(tables.sources, groups.copies, "copies", groups))
     warn_of_splits(tables.sources, pairs_of(groups.hidden.groups), "images of one group", groups);
   return groups;
