@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <unordered_map>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
+#include "libfrag/dataset/group_numbers.h"
 #include "libfrag/dataset/layout.h"
 
 namespace frag {
@@ -26,15 +26,6 @@ std::vector<std::string> ordered_splits(const SourceTable& sources) {
                    [](const std::string& a, const std::string& b) { return a.size() < b.size(); });
   ordered.insert(ordered.end(), rest.begin(), rest.end());
   return ordered;
-}
-
-std::vector<std::uint32_t> first_sources_of_groups(const SourceTable& sources) {
-  std::unordered_map<std::string_view, std::uint32_t> first;
-  std::vector<std::uint32_t> numbers(sources.size());
-  for (std::uint32_t i = 0; i < sources.size(); ++i)
-    numbers[i] = first.try_emplace(sources.group(i), i).first->second;
-  if (first.size() == sources.size()) return {};
-  return numbers;
 }
 
 std::string reason_without_masks(const Tables& tables) {
@@ -63,7 +54,8 @@ Catalog::Catalog(std::string id, Tables tables)
     : id_(std::move(id)),
       tables_(std::move(tables)),
       splits_(ordered_splits(tables_.sources)),
-      group_numbers_(first_sources_of_groups(tables_.sources)),
+      group_numbers_(tables_.splitter >= Splitter::v4 ? first_sources_of_groups(tables_.sources)
+                                                      : std::vector<std::uint32_t>()),
       without_masks_(reason_without_masks(tables_)) {
   lay_tilings();
   for (std::uint32_t i = 0; i < tables_.sources.size(); ++i) {

@@ -72,7 +72,7 @@ class Catalog {
   std::uint32_t group_number(std::uint32_t source) const {
     return has_groups() ? group_numbers_[source] : source;
   }
-  // Whether any group has several sources.
+  // Whether fragments name their groups: from Splitter::v4 on, if any has several sources.
   bool has_groups() const { return !group_numbers_.empty(); }
   const std::vector<Shard>& shards() const { return tables_.shards; }
   // The image folder if the images are not in the store; otherwise empty.

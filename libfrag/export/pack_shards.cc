@@ -7,6 +7,7 @@
 #include <memory>
 #include <string_view>
 
+#include "libfrag/dataset/group_numbers.h"
 #include "libfrag/export/fragment_stream.h"
 #include "libfrag/export/pack_layouts.h"
 
@@ -76,6 +77,7 @@ class ShardFamily {
 void pack_shards(PackJob& job) {
   const Catalog& catalog = job.dataset.catalog();
   const PackRecipe& recipe = job.manifest.recipe;
+  const std::vector<std::uint32_t> groups = first_sources_of_groups(catalog.sources());
   for (PackedSplit& split : job.manifest.splits) {
     ShardFamily shards(job, split);
     FragmentStream<EncodedFragment> stream;
@@ -85,7 +87,8 @@ void pack_shards(PackJob& job) {
     };
     stream.write = [&](EncodedFragment& fragment) {
       const std::uint32_t source = catalog.source_of(fragment.id);
-      shards.take(fragment, catalog.group_number(source), to_text(keys_of(catalog, source)));
+      shards.take(fragment, groups.empty() ? source : groups[source],
+                  to_text(keys_of(catalog, source)));
     };
     stream_fragments(job.dataset, job.orders.at(split.name), split.written,
                      job.options.memory_bytes, stream);

@@ -10,6 +10,7 @@
 #include "libfrag/base/digest.h"
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/recipe/recipe.h"
 #include "libfrag/dataset/split/balance.h"
 
 namespace frag {
@@ -167,10 +168,12 @@ std::map<std::string, std::uint32_t> split_by_shares(std::span<const SplitGroup>
     shares[0] += shares[1];
     shares[1] = 0;
   }
+  const bool has_default_shares = std::ranges::equal(splits, parse_split(Recipe().split), {},
+                                                     &SplitShare::share, &SplitShare::share);
   const std::vector<std::uint32_t> chosen =
       balance_groups(groups, shares, seed,
                      {.first_needs_all = splitter >= Splitter::v3 && splits.front().name == "train",
-                      .last_is_test = splitter >= Splitter::v4 && splits.back().name == "test"});
+                      .last_is_test = splitter >= Splitter::v4 && has_default_shares});
   std::map<std::string, std::uint32_t> split_of;
   for (std::size_t i = 0; i < groups.size(); ++i) split_of[groups[i].name] = chosen[i];
   return split_of;

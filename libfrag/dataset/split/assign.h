@@ -16,9 +16,9 @@
 // Splitter::v3 is for sources with masks. Its items are the classes in a mask with their pixels,
 // and before rule 1, train gets a group of every class.
 //
-// Splitter::v4 is for the default shares, with or without masks. It is v3 with one more rule
-// between 1 and 2: the test gets three groups of each class that has ten, since a verdict needs
-// that many.
+// Splitter::v4 is for the default shares, and for groups of several sources. It is v3, with or
+// without masks. The default shares have one more rule between 1 and 2: the test gets three groups
+// of each class that has ten, since a verdict needs that many.
 //
 // Splitter::v1 assigns a group to the class of most of its fragments (the lowest number on a tie).
 // Within a class the groups are taken in an order keyed by (seed, group name), and each goes into

@@ -10,7 +10,7 @@ enum class Splitter {
   v1 = 1,  // by the most frequent class of a group, in a keyed order
   v2 = 2,  // by all classes of a group, with a search for the nearest shares
   v3 = 3,  // the same by the classes in the masks, and train gets each of them first
-  v4 = 4,  // as 3, and the test gets three groups of each class that has ten
+  v4 = 4,  // as 3; with the default shares, the test gets three groups of a class that has ten
 };
 inline constexpr Splitter kNewestSplitter = Splitter::v4;
 

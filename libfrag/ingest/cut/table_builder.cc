@@ -7,6 +7,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/dataset/group_numbers.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/ingest/split/splits.h"
 
@@ -221,7 +222,8 @@ Tables TableBuilder::finish(const Regroup& regroup) {
   if (regroup) unite_groups(tables_.sources, pairs_of(regroup(tables_, stated)));
   if (!tables_.parent.empty()) {
     require_one_split_per_group(stated);
-  } else if (std::ranges::contains(stated, std::optional<std::string>())) {
+  } else if (std::ranges::contains(stated, std::optional<std::string>()) ||
+             !first_sources_of_groups(tables_.sources).empty()) {
     tables_.splitter = splitter_for(tables_);
   }
   assign_splits(tables_, parse_split(tables_.recipe.split), tables_.recipe.seed, stated);

@@ -7,6 +7,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
+#include "libfrag/dataset/group_numbers.h"
 #include "libfrag/dataset/split/balance.h"
 
 namespace frag {
@@ -58,7 +59,8 @@ bool has_least_test(const Catalog& catalog) {
 }  // namespace
 
 Splitter splitter_for(const Tables& tables) {
-  if (has_default_shares(tables.recipe)) return Splitter::v4;
+  if (has_default_shares(tables.recipe) || !first_sources_of_groups(tables.sources).empty())
+    return Splitter::v4;
   const bool divides = parse_split(tables.recipe.split).size() > 1;
   return divides && !tables.mask_classes.empty() ? Splitter::v3 : Splitter::v2;
 }
