@@ -101,15 +101,19 @@ def bench():
         project = running.ask("/v1/project")
         status, classes = running.request("GET", project["files"] + "work/results/1/classes.csv")
         assert status == 200
-        return {
+        answers = {
             "project": only("settings models results", project),
             "images": only("images corrections", running.ask("/v1/images")),
             "task": only("kind number state", running.ask("/v1/task")["task"]),
             "model": only("classes held_out", running.ask("/v1/models/1")),
             "result": classes.decode(),
             "predicted": predicted("bench.workbench/models/1"),
-            "corrected": {row[0]: row[3] for row in running.train()["held_out"][1:]},
         }
+        # The folder has a table of patients that the project never used. The page asks about it.
+        going_on = running.ask("/v1/images")["question"]["answers"][-1]["recipe"]
+        settings = project["settings"]
+        running.ask("/v1/settings", settings | {"recipe": settings["recipe"] | going_on})
+        return answers | {"corrected": {row[0]: row[3] for row in running.train()["held_out"][1:]}}
 
 
 @contextlib.contextmanager

@@ -140,7 +140,7 @@ def check_specimens():
     with open("pairs.csv", "w") as table:
         names = sorted(os.path.relpath(path, "images") for path in glob.glob("images/*/*"))
         table.write("source,group\n" + "".join(f"{n},p{i // 2}\n" for i, n in enumerate(names)))
-    run("cut", "images", "paired", "--tile", "64", "--angles", "0", "--split", "train")
+    run("cut", "images", "paired", "--tile", "64", "--angles=0", "--split=train", "--no-survey")
     run("split", "paired", "--groups", "pairs.csv")
     with open("paired/sources.jsonl") as lines:
         sources = [json.loads(line) for line in lines]

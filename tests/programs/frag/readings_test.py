@@ -84,7 +84,9 @@ def check_a_table_per_split():
                 write(f"{split}_labels.csv", "\n".join(["file,label", *rows]))
             program("frag", "cut", ".", "../d.frag", "--survey", *TILES)
             assert len(sources()) == 8
-            assert all(one["split"] in one["name"] for one in sources()), sources()
+            # Images with the same squares are copies, which follow the first one of their group.
+            assert all(one["split"] in one["group"] for one in sources()), sources()
+            assert {one["split"] for one in sources()} == {"train", "test"}
 
 
 def check_nnunet():

@@ -125,6 +125,11 @@ def check_other_labels(bench):
     bench.ask("/v1/settings", {"recipe": recipe, "encoder": "../encoder"})
     listing = bench.ask("/v1/images")
     assert listing["corrections"] == {}
+    assert "constant.csv gives the images a split" in str(listing["notes"])
+    assert bench.request("POST", "/v1/task", {"do": "train"})[0] == 400
+    going_on = listing["question"]["answers"][-1]
+    assert going_on["recipe"] == {"split": "train"}, going_on
+    bench.ask("/v1/settings", {"recipe": recipe | going_on["recipe"], "encoder": "../encoder"})
     bench.ask("/v1/corrections", {"image": names[3], "class": "f"})
     groups = {row["name"]: row["group"] for row in listing["images"]}
     assert {name: one[0] for name, one in held_out(bench.train()).items()} == groups

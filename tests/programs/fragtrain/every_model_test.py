@@ -69,7 +69,7 @@ KINDS = {
     "attention": auto("spots", *ENCODER),
     "groups": auto("gels", *ENCODER, "--per", "group", "--group", PATIENTS),
     "masks": auto("halves", *ENCODER, "--recipe", "masks.toml"),
-    "scratch": auto("gels", "--from-scratch", "--minutes", 0.1, "--angles", 0),
+    "scratch": auto("gels", "--from-scratch", "--minutes", 0.1, "--angles", 0, "--group", ""),
     "sites-exchange": sites("exchange/study.toml"),
     "sites-rounds": sites("rounds/study.toml"),
 }
