@@ -359,7 +359,10 @@ void Revision::explain_to_cut(const SourceChanges& changes) {
     notes_.push_back("the dataset takes the corrected groups of " + some_in(changes.regrouped));
   if (changes.gone.empty()) return;
   std::set<std::string> files;
-  for (const ExaminedSource& source : found_) files.insert(file_of_source(source.row.name));
+  for (std::size_t i = 0; i < names_.size(); ++i) {
+    if (origins_[i] == nullptr || origins_[i]->fate == Fate::paired)
+      files.insert(file_of_source(names_[i]));
+  }
   for (const SourceChange& one : changes.gone) {
     if (!files.contains(file_of_source(one.name))) continue;
     throw Error(Errc::usage, "the dataset has " + one.name +
