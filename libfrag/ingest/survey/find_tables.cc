@@ -133,6 +133,7 @@ bool is_own_table(const std::string& file, const std::vector<TableColumn>& colum
   static const RE2 kTitles(
       ",(not_used_because|unfamiliar|left_out),|^,path,class,(.*,)?how,|"
       "^,image,group,(object|labelled_pixels|average_precision),|"
+      "^,(id,source,group,truth|name,group,fold,class),predicted,|"
       "^,condition,(specimen,result|factor_1),");
   std::string titles = ",";
   for (const TableColumn& column : columns) titles += column.title + ",";

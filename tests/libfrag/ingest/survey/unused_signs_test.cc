@@ -160,6 +160,7 @@ TEST_CASE("our own tables, and those without specimens or splits, are no questio
        {"set.frag.groups.csv", "source,group", "C/F,P"},
        {"../groups.csv", "source,group", "C/F,P"},
        {"../images.csv", "path,class,specimen,not_used_because", "C/F,C,P,"},
+       {"../tested.csv", "id,source,group,truth,predicted", "N,C/F,P,C,C"},
        {"../found.csv", "image,group,class,unfamiliar", "C/F,P,C,1"}}));
   CAPTURE(file, header);
   const Clinic clinic("a b");
