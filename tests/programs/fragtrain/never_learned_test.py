@@ -156,7 +156,7 @@ def check_numbered_masks():
             numbers[top : top + 10, left : left + 10] = i + 1
         save(random.normal(60 + 120.0 * (numbers > 0), 6), f"{name}/images/0.png")
         save(numbers, f"{name}/masks/0.png")
-    asked = run(f"fragtrain auto touching -o counter {FILTERS}", 2)[1]
+    asked = run(f"fragtrain auto touching -o counter {FILTERS}", 3)[1]
     assert "--per object" in asked and "--per pixel" in asked, asked
     assert not Path("counter/weights.safetensors").exists()
     run(f"fragtrain auto touching -o counter --per pixel {FILTERS}")

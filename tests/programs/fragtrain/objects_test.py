@@ -178,7 +178,7 @@ def check_export():
 
 
 def check_shape_and_study():
-    run("fragtrain auto cells -o mapper --from-scratch --independent --threads 1")
+    run("fragtrain auto cells -o mapper --per pixel --from-scratch --independent --threads 1")
     for seed in range(20, 23):
         Path(f"wells/{seed}").mkdir(parents=True)
         shutil.copy(f"new/images/{seed}.tif", f"wells/{seed}")

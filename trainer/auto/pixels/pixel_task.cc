@@ -83,7 +83,7 @@ void ask_about_objects(const std::filesystem::path& images, const LabelRule& rul
                   "what should the model find?");
   question.answers = {{"single objects, to count and measure them", {{"per", "object"}}},
                       {"only the area of each class", {{"per", "pixel"}}}};
-  throw Error(Errc::usage, question);
+  throw Error(Errc::bad_input, question);
 }
 
 class TaskOfPixels final : public LearningTask {
