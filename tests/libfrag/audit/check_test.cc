@@ -203,7 +203,7 @@ TEST_CASE("blood smears split by source give no findings") {
   const AuditReport report = check(DatasetFolder(options.dataset));
   CHECK(report.clean());
   CHECK(report.alike_within == 0);
-  CHECK(report.pairs_across == 576);
+  CHECK(report.pairs_across == 32 * 4 + 32 * 12 + 4 * 12);  // images in train, val and test
 }
 
 TEST_CASE("sources that differ in pixel size are a warning") {

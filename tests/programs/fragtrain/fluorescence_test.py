@@ -86,7 +86,8 @@ def check_channel_files(images):
     for mark in marks:
         tifffile.imwrite(f"plate/fine/A{mark}.tif", np.ones((EDGE, EDGE), np.float32))
     words = ["plate", "plate.frag", "--tile", TILE, "--channel-files", ",".join(marks), "--strict"]
-    assert "no fixed white" in program("frag", "cut", *words, "--split", "train", status=3)
+    words += ["--split", "train", "--labels", "folder"]
+    assert "no fixed white" in program("frag", "cut", *words, status=3)
     words = "predict", "run", "plate", "--channel-files", ",".join(marks), "--json"
     said = program("fragtrain", *words, status=8)
     assert "no fixed white" in said and "give --contrast stretch" in said, said

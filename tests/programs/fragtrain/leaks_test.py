@@ -58,9 +58,9 @@ def write_sets():
     save(part("tissue", 12), "grown/train/tissue/12.png")
     for path in list(Path("small/test").glob("*/?.png")):
         path.unlink()
-    labels = "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"
+    literal = "--no-survey", "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"
     for name in "clean", "leaky", "small", "from-val", "grown":
-        program("frag", "cut", name, f"{name}.frag", "--tile", 32, "--angles", 0, *labels)
+        program("frag", "cut", name, f"{name}.frag", "--tile", 32, "--angles", 0, *literal)
     program("frag", "cut", "others", "others.frag", "--tile", 32, "--angles", 0, "--split", "train")
 
 
@@ -77,7 +77,7 @@ def write_masked_sets():
     write("leaky-masked/test", "copy.jpg", part("tissue", 0))
     Path("masks.toml").write_text(RECIPE_OF_MASKS)
     for name in "masked", "leaky-masked":
-        program("frag", "cut", name, f"{name}.frag", "--recipe", "masks.toml")
+        program("frag", "cut", name, f"{name}.frag", "--recipe", "masks.toml", "--no-survey")
 
 
 def train():

@@ -133,8 +133,8 @@ def check_leak(folder):
     program("frag", "synth", leaky / "test", "--size", "200x150", "--per-class", 6, "--seed", 8)
     first = next((leaky / "train/cells").iterdir())
     Image.open(first).resize((180, 135)).save(leaky / "test/cells/copy.png")
-    labels = "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"
-    program("frag", "cut", leaky, folder / "leaky.frag", "--tile", 64, "--angles", 0, *labels)
+    literal = "--no-survey", "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"
+    program("frag", "cut", leaky, folder / "leaky.frag", "--tile", 64, "--angles", 0, *literal)
     short = "--input", 32, "--epochs", 12, "--batch", 8, "--threads", 1
     program("fragtrain", "fit", folder / "leaky.frag", *short, "-o", leaky / "run")
     words = words_of(report(folder, leaky / "run", folder / "leaky.frag"))
