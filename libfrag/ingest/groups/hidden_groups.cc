@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <limits>
+#include <ranges>
+#include <set>
 #include <utility>
 
 #include "libfrag/base/stop.h"
@@ -92,8 +94,10 @@ class GroupFinder {
     for (const Confirmed& one : standing) {
       if (one.is_setting || found.taken.empty()) continue;
       const Partition groups = united(found.groups, one.groups);
-      const bool is_nearly_nested =
-          4 * count_parts(intersected(one.groups, found.groups)) <= 5 * count_parts(one.groups);
+      const auto shared = pairs_of(one.groups) | std::views::keys | std::ranges::to<std::set>();
+      const std::size_t crossings =
+          count_parts(intersected(one.groups, found.groups)) - count_parts(one.groups);
+      const bool is_nearly_nested = 4 * crossings <= shared.size();
       if (is_nearly_nested && 2 * count_parts(groups) > count_parts(found.groups))
         found.groups = groups;
     }

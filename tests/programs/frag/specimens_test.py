@@ -165,6 +165,7 @@ def check_a_word_of_the_names_is_no_specimen():
         pixels = field_of(p, f) // 2 + (0 if "P" in letter else 120)
         save(f"in/{CLASSES[p % 2]}/patient-{p}{letter}_{f}.png", pixels)
     cut()
+    # The two patients with Q have shorter names, and may be taken for one.
     assert len(parts("d.frag")) > 12 and not divided_patients()
 
 
