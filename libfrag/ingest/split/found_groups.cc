@@ -77,6 +77,8 @@ Partition reconcile_splits(const Tables& tables, bool asks, StatedSplits& stated
   const Partition given = partition_of(groups.given), copies = partition_of(groups.with_copies),
                   found = partition_of(groups.united);
   if (pair_across(given, stated)) return given;  // assign_splits() refuses that
+  // An evaluation cuts its images for a test alone, and leaves out what its model has seen.
+  const bool is_for_test = tables.recipe.split == "test";
   if (const auto pair = pair_across(copies, stated)) {
     const std::string problem =
         "copies lie in several splits, for example " + text_of(*pair, groups, stated);
@@ -90,7 +92,7 @@ Partition reconcile_splits(const Tables& tables, bool asks, StatedSplits& stated
     };
     const std::set<std::uint32_t> before = learned_classes();
     const std::size_t moved = move_to_held_out(copies, stated);
-    if (learned_classes() != before) {
+    if (!is_for_test && learned_classes() != before) {
       Notice question("specimens_in_two_splits",
                       problem + ", and of some class no other image is left to train on");
       if (asks) question.answers = {answer_by_new_split(tables.recipe)};
@@ -107,7 +109,7 @@ Partition reconcile_splits(const Tables& tables, bool asks, StatedSplits& stated
   Notice doubt("specimens_in_two_splits",
                "images of one specimen lie in several splits, for example " +
                    text_of(*pair, groups, stated) + ", so a test would promise too much");
-  if (asks) {
+  if (asks && !is_for_test) {
     doubt.statement += "; the specimens are " + groups.origin;
     doubt.answers = {answer_by_new_split(tables.recipe), answer_by_image()};
     throw Error(Errc::bad_input, doubt);
