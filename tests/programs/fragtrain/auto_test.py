@@ -230,11 +230,13 @@ def check_hidden_groups():
         for i in range(6):
             pixels = stripes(mouse % 2, 5000 + 10 * mouse + i) // (2 + mouse // 2) + 16 * mouse
             save(pixels, f"mice/{'train' if i else 'test'}/{'ab'[mouse % 2]}/{i}_m{mouse}.png")
-    assert "nothing is left to learn from" in refusal("mice", "--force", status=2)
-    made = auto("mice", "by-mouse", "--only-split", "train,test")
+    assert "one specimen lie in several splits" in refusal("mice", "--force", status=3)
+    stated = "--labels", "(?P<split>[^/]+)/(?P<class>[^/]+)/"
+    assert "nothing is left to learn from" in refusal("mice", "--force", *stated, status=2)
+    made = auto("mice", "by-mouse", *stated, "--only-split", "train,test")
     assert made["verdict"]["groups"] == 8 and made["verdict"]["accuracy_by_image"] > 0.8, made
     assert len({(row["name"][-5], row["fold"]) for row in table("by-mouse/held-out.csv")}) == 8
-    assert "one group in different splits" in made["warnings"][0]
+    assert "one specimen lie in several splits" in made["warnings"][0]
     assert auto("mice", "by-image", "--independent")["verdict"]["groups"] == 40
     dataset = ["by-image", "by-mouse/dataset.frag", "--json"]
     assert "has used the groups of 8" in program("fragtrain", "eval", *dataset)

@@ -94,7 +94,7 @@ def check_refusals():
     ):
         assert words in run(f"fragtrain {line} -o refused", status=2), line
     assert "--rest" in run(f"fragtrain auto cells -o refused {AUTO} --values cell=1-", status=3)
-    assert "--per object" in run("fragtrain auto cells -o refused --from-scratch", status=2)
+    assert "--per object" in run("fragtrain auto cells -o refused --from-scratch", status=3)
 
 
 def check_training():

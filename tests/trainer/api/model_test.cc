@@ -39,6 +39,7 @@ fs::path stored(const std::string& name) {
 struct Kind {
   const char *model, *unit, *labelled;
   bool has_verdict = true, has_features = true;
+  const char* split = "test";  // train, if the model has learned from these images
 };
 
 const std::vector<Kind> kKinds = {
@@ -46,13 +47,13 @@ const std::vector<Kind> kKinds = {
     {"0.2.0/probe.safetensors", "image", "0.2.0/masks.frag", false},
     {"0.3.0/models/scratch", "image", "0.3.0/images/new", false},
     {"0.3.0/models/masks", "image", "0.3.0/images/new", false},
-    {"0.3.0/models/attention", "image", "0.3.0/images/spots", false},
-    {"0.3.0/models/groups", "group", "0.3.0/gels.frag", false},
+    {"0.3.0/models/attention", "image", "0.3.0/images/spots", false, true, "train"},
+    {"0.3.0/models/groups", "group", "0.3.0/gels.frag", false, true, "train"},
     {"0.3.0/models/sites", "image", "0.3.0/images/new", false},
     {"0.4.0/models/depths", "image", "0.4.0/images/new"},
     {"0.4.0/models/rounded", "image", "0.4.0/images/new"},
     {"0.4.0/models/trained", "image", "0.4.0/images/new"},
-    {"0.4.0/models/filters", "pixel", "0.4.0/images/steel"},
+    {"0.4.0/models/filters", "pixel", "0.4.0/images/steel", true, true, "train"},
     {"0.4.0/models/patches", "pixel", "0.4.0/images/steel"},
 };
 
@@ -118,7 +119,7 @@ TEST_CASE("every kind of model predicts, evaluates, reports and exports") {
   if (!of_groups) check_maps(of_array, 91, 70);
 
   const std::vector<std::string> labelled{stored(kind.labelled)};
-  const EvaluateOptions test{.split = of_groups ? "train" : "test", .predictions = dir / "p.csv"};
+  const EvaluateOptions test{.split = kind.split, .predictions = dir / "p.csv"};
   const ModelEvaluation found = model.evaluate(labelled, test);
   CHECK(found.verdict.items > 0);
   CHECK(parse_json(found.json, "eval")["verdict"] == parse_json(found.verdict.json, "verdict"));
