@@ -238,7 +238,8 @@ def check_hidden_groups():
     assert len({(row["name"][-5], row["fold"]) for row in table("by-mouse/held-out.csv")}) == 8
     assert "one specimen lie in several splits" in made["warnings"][0]
     assert auto("mice", "by-image", "--independent")["verdict"]["groups"] == 40
-    dataset = ["by-image", "by-mouse/dataset.frag", "--json"]
+    program("frag", "cut", "mice", "mice.frag", "--tile", 64, "--angles", 0, "--split", "test")
+    dataset = ["by-image", "mice.frag", "--json"]
     assert "has used the groups of 8" in program("fragtrain", "eval", *dataset)
     assert len(json.loads(program("fragtrain", "predict", *dataset))["images"]) == 48
 
