@@ -51,6 +51,7 @@ def auto(seen):
         {"--per": "group image", "--pooling": "class class-mean", "--precision": "auto full"},
     )
     seen.json("fragtrain auto", f"copied -o copies2 --independent --skip-bad {ONE_BLOCK}")
+    seen.json("fragtrain auto", f"0.4.0/images/gels -o unknown-specimens {ONE_BLOCK}")
     # With the last block alone it makes mistakes, which have keys of their own.
     line = "0.3.0/images/gels --labels labels.csv --pooling class-mean"
     seen.json("fragtrain auto", f"{line} -o auto {ONE_BLOCK}")
