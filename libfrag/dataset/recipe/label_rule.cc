@@ -10,6 +10,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/dataset/recipe/label_key_error.h"
 #include "libfrag/dataset/recipe/path_rule.h"
 
 namespace frag {
@@ -25,7 +26,7 @@ constexpr FromName kFroms[] = {{LabelsFrom::folder, "folder"},   {LabelsFrom::pa
 constexpr const char* kDefaultFile = "labels.csv";
 
 [[noreturn]] void fail(const std::string& key, const std::string& why) {
-  throw Error(Errc::usage, "labels." + key + " " + why);
+  throw LabelKeyError(key, why);
 }
 
 std::string text_of(const std::string& key, const Json& value) {
@@ -63,14 +64,14 @@ void require_pattern(const std::string& key, const std::string& pattern,
   if (pattern.empty())
     fail(key,
          "is missing; it gives the files' location, as in " + key + " = " + in_quotes(example));
-  if (const std::string problem = pattern_problem(pattern); !problem.empty())
-    fail(key, "= " + in_quotes(pattern) + " " + problem);
+  std::string problem = pattern_problem(pattern);
   const std::string ending = lower_extension(pattern);
   const bool may_list_images = key == "annotations" && (ending == ".json" || ending == ".xml");
-  if (!is_per_source(pattern) && !may_list_images) {
-    fail(key, "= " + in_quotes(pattern) +
-                  " is the same file for all sources; use {name} or {stem} in it");
-  }
+  if (problem.empty() && !is_per_source(pattern) && !may_list_images)
+    problem = "is the same file for all sources; use {name} or {stem} in it";
+  if (problem.empty()) return;
+  const std::string words = in_quotes(pattern) + " " + problem;
+  throw LabelKeyError(key, "= " + words, words);
 }
 
 void check_mask_classes(const LabelRule& rule) {
@@ -178,27 +179,32 @@ void check_columns(const LabelRule& rule) {
 
 // A key of another kind of labels is an error; ignoring it would label by something else.
 void refuse_strangers(const LabelRule& rule) {
-  const auto only = [&rule](const char* key, bool set, LabelsFrom owner) {
-    if (set && rule.from != owner) {
-      fail(key, std::string("requires from = \"") + name_of(owner) + "\", but from is \"" +
-                    name_of(rule.from) + "\"");
+  const auto only_for = [&rule](bool fits, const std::string& from, const std::string& use,
+                                std::initializer_list<std::pair<const char*, bool>> keys) {
+    for (const auto& [key, is_set] : keys) {
+      if (!is_set || fits) continue;
+      throw LabelKeyError(
+          key, "requires from = " + from + ", but from is " + in_quotes(name_of(rule.from)),
+          "is for " + use);
     }
   };
-  only("file", !rule.file.empty(), LabelsFrom::csv);
-  only("columns", !rule.columns.empty(), LabelsFrom::csv);
-  only("sheet", !rule.sheet.empty(), LabelsFrom::csv);
-  only("mask", !rule.mask.empty(), LabelsFrom::mask);
-  only("values", !rule.values.empty(), LabelsFrom::mask);
-  only("annotations", !rule.annotations.empty(), LabelsFrom::geojson);
-  only("blank", rule.blank.has_value(), LabelsFrom::mask);
-  for (const auto& [key, is_set] : {std::pair{"rest", !rule.rest.empty()},
-                                    {"region", !rule.region.empty()},
-                                    {"objects", rule.objects},
-                                    {"min_share", rule.min_share != LabelRule().min_share}}) {
-    if (is_set && !rule.within_sources())
-      fail(key,
-           "requires from = \"mask\" or \"geojson\", but from is " + in_quotes(name_of(rule.from)));
-  }
+  const std::string example = " name them with <labels>, as in 'masks/{stem}.png'"_spelled;
+  only_for(rule.from == LabelsFrom::csv, R"("csv")",
+           "a table; name it with <labels>, as in labels.csv"_spelled,
+           {{"file", !rule.file.empty()},
+            {"columns", !rule.columns.empty()},
+            {"sheet", !rule.sheet.empty()}});
+  only_for(rule.from == LabelsFrom::mask, R"("mask")", "masks;" + example,
+           {{"mask", !rule.mask.empty()},
+            {"values", !rule.values.empty()},
+            {"blank", rule.blank.has_value()}});
+  only_for(rule.from == LabelsFrom::geojson, R"("geojson")", "outlines",
+           {{"annotations", !rule.annotations.empty()}});
+  only_for(rule.within_sources(), R"("mask" or "geojson")", "masks and outlines;" + example,
+           {{"rest", !rule.rest.empty()},
+            {"region", !rule.region.empty()},
+            {"objects", rule.objects},
+            {"min_share", rule.min_share != LabelRule().min_share}});
 }
 
 void check_expression(const LabelRule& rule) {

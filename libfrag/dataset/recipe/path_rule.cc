@@ -8,6 +8,7 @@
 #include "libfrag/base/error.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/dataset/recipe/label_key_error.h"
 
 namespace frag {
 namespace {
@@ -26,7 +27,7 @@ struct PathRule::Impl {
 
 PathRule::PathRule(const std::string& expression) : impl_(std::make_unique<Impl>(expression)) {
   const auto fail = [&expression](const std::string& why) {
-    throw Error(Errc::usage, "labels.expression = \"" + expression + "\" " + why);
+    throw LabelKeyError("expression", "= \"" + expression + "\" " + why);
   };
   if (!impl_->expression.ok()) fail("is not a regular expression: " + impl_->expression.error());
   const auto& named = impl_->expression.NamedCapturingGroups();

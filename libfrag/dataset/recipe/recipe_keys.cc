@@ -15,6 +15,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/recipe/asked_recipe.h"
+#include "libfrag/dataset/recipe/label_key_error.h"
 #include "libfrag/dataset/recipe/recipe.h"
 
 namespace frag {
@@ -511,28 +512,6 @@ Recipe make_recipe(const std::filesystem::path& path, std::span<const KeyText> k
   return with_keys(path.empty() ? Recipe{} : read_recipe(path), keys);
 }
 
-// The keys of [labels] have options of their own, which is all that their user knows.
-static std::string in_typed_words(std::string message, std::span<const KeyText> keys) {
-  static const RE2 kOfOtherLabels(" requires from = .*");
-  static const RE2 kPattern(R"(^labels\.(mask|annotations|file) (= )?)");
-  const std::map<std::string, std::string> uses{
-      {"columns", "a table; name it with <labels>, as in labels.csv"_spelled},
-      {"values", "masks; name them with <labels>, as in 'masks/{stem}.png'"_spelled},
-      {"blank", "masks; name them with <labels>, as in 'masks/{stem}.png'"_spelled},
-      {"min_share",
-       "masks and outlines; name them with <labels>, as in 'masks/{stem}.png'"_spelled},
-      {"region", "masks and outlines; name them with <labels>, as in 'masks/{stem}.png'"_spelled},
-      {"objects", "masks and outlines; name them with <labels>, as in 'masks/{stem}.png'"_spelled},
-      {"rest", "masks and outlines; name them with <labels>, as in 'masks/{stem}.png'"_spelled}};
-  for (const auto& [name, text] : keys) {
-    if (name == "labels") RE2::Replace(&message, kPattern, "<labels> "_spelled);
-    if (!message.starts_with("labels." + name + " ")) continue;
-    message.replace(0, message.find(' '), spelled(name));
-    if (uses.contains(name)) RE2::Replace(&message, kOfOtherLabels, " is for " + uses.at(name));
-  }
-  return message;
-}
-
 Recipe with_keys(Recipe recipe, std::span<const KeyText> keys) try {
   const auto is_of_labels = [](const std::string& name) {
     return std::ranges::count(kLabelOptions, name) > 0;
@@ -555,8 +534,12 @@ Recipe with_keys(Recipe recipe, std::span<const KeyText> keys) try {
   }
   recipe.validate();
   return recipe;
-} catch (const Error& error) {
-  throw Error(error.code(), in_typed_words(error.what(), keys));
+} catch (const LabelKeyError& error) {
+  // Whoever gave the key as an option knows it by that name. "labels" sets these three keys.
+  const bool is_place = error.key == "mask" || error.key == "annotations" || error.key == "file";
+  const std::string option = is_place ? "labels" : error.key;
+  if (std::ranges::none_of(keys, [&](const KeyText& key) { return key.first == option; })) throw;
+  throw Error(error.code(), spelled(option) + " " + error.after_option);
 }
 
 }  // namespace frag
