@@ -9,10 +9,11 @@
 
 namespace frag::http {
 
-// "a+b%20c" -> "a b c"; HttpError 400 if "%" is not followed by two hexadecimal digits.
+// "a+b%20c" -> "a b c"; HttpError 400 if "%" is not followed by two hexadecimal digits, and for
+// a zero byte.
 std::string query_decode(std::string_view text);
 
-// "a+b%20c" -> "a+b c"; HttpError 400 as above, and for a zero byte.
+// "a+b%20c" -> "a+b c"; HttpError 400 as above.
 std::string path_decode(std::string_view text);
 
 // "a=1&b=two%20words" -> decoded names and values. HttpError 400 as above, and if a name occurs
