@@ -43,7 +43,6 @@ struct JobRecord {
   std::int64_t accepted = 0;    // TaskRecord::order of its newest accepted result
   std::string reason;           // why it is paused, has ended or ends early
   bool stopped = false;         // it ends early, and not because of its own stop rule
-  bool screened = false;        // each tensor of its results is checked; not in jobs up to 0.3.0
   std::string owner = {};       // the name of its submitter; empty if that has none
   bool by_queue = false;        // it was submitted to the queue
   // Jobs start in the order of this number, then of their ids. 0 while it waits in the queue, and
@@ -56,7 +55,9 @@ struct JobRecord {
   bool removed = false;
   // Tells it from a job that has its number after a restore. Empty in jobs up to 0.4.0.
   std::string identity = {};
-  bool invited = false;  // `owner` is the name of a token, not just a claim; not set up to 0.4.0
+  // `owner` is the name of a token, not just a claim. Only such owners have a quota for all their
+  // files, and can be revoked.
+  bool invited = false;
 
   bool operator==(const JobRecord&) const = default;
 };
@@ -136,7 +137,7 @@ struct TaskRecord {
   std::int64_t order = 0;         // position among the job's accepted results, from 1
   double norm = 0;                // L2 norm of its change
   ResultReport report;            // from the worker
-  std::vector<float> sizes = {};  // as in TensorChanges, if its job is screened
+  std::vector<float> sizes = {};  // as in TensorChanges, if its job has a norm_factor
 
   bool operator==(const TaskRecord&) const = default;
 };

@@ -68,7 +68,7 @@ void Service::require_room(const rounds::JobSpec& spec, const rounds::Submitter&
 
 void Service::require_room_for_weights(std::int64_t number, std::uint64_t bytes) {
   const rounds::JobRecord& job = coordinator_.job(number);
-  if (!is_of_invited_owner(job) || job.state != rounds::JobState::awaiting_weights) return;
+  if (!job.invited || job.state != rounds::JobState::awaiting_weights) return;
   try {
     require_quota(quota_of(job.spec), bytes_of_owner(job.owner),
                   bytes_to_keep(job.spec, bytes) - bytes_to_keep(job.spec, 0));
@@ -79,7 +79,6 @@ void Service::require_room_for_weights(std::int64_t number, std::uint64_t bytes)
   }
 }
 
-// Jobs that 0.4.0 has admitted are not marked as invited, so an upgrade does not stop them.
 std::string Service::beyond_quota(const rounds::JobRecord& job) const {
   if (!job.invited || job.spec.compute) return {};
   if (bytes_of_owner(job.owner) <= quota_of(job.spec)) return {};

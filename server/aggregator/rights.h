@@ -30,10 +30,4 @@ inline bool is_running(const rounds::JobRecord& job) {
   return job.state == rounds::JobState::open || job.state == rounds::JobState::paused;
 }
 
-// Whether the job's owner is the name of a token. Only such owners have a quota for all their
-// files, and can be revoked.
-inline bool is_of_invited_owner(const rounds::JobRecord& job) {
-  return job.invited || job.spec.hosted;
-}
-
 }  // namespace frag::aggregator

@@ -266,8 +266,8 @@ void Service::review_jobs() {
   };
   for (const std::int64_t number : coordinator_.numbers().kept) {
     const rounds::JobRecord& job = coordinator_.job(number);
-    if (job.state != rounds::JobState::finished && is_of_invited_owner(job) &&
-        !authorizer_.open() && !authorizer_.knows(job.owner, kSubmit))
+    if (job.state != rounds::JobState::finished && job.invited && !authorizer_.open() &&
+        !authorizer_.knows(job.owner, kSubmit))
       stop_if(number, "because the token of its owner was revoked");
   }
   if (const rounds::JobRecord* job = coordinator_.running_job()) {

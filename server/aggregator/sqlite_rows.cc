@@ -4,6 +4,9 @@
 #include "libfrag/base/error.h"
 #include "libfrag/rounds/state.h"
 
+#include <array>
+#include <format>
+
 namespace frag::aggregator {
 namespace {
 
@@ -22,11 +25,12 @@ using rounds::TaskState;
 using rounds::WeightsRecord;
 using rounds::WorkerRecord;
 
-constexpr std::int64_t kFormat = 3;
+constexpr std::int64_t kFormat = 4, kFirstFormat = 3;
 
 // Indexed by the value of TaskState.
 constexpr const char* kTaskStates[] = {"leased", "overdue", "dead", "accepted", "refused", "late"};
 
+// The tables of 0.1.0. A new database begins with them, and is then migrated like a stored one.
 constexpr const char* kSchema = R"(
   CREATE TABLE IF NOT EXISTS jobs(id INTEGER PRIMARY KEY, state TEXT NOT NULL,
     weights INTEGER NOT NULL, last_round INTEGER NOT NULL, accepted INTEGER NOT NULL,
@@ -60,16 +64,11 @@ constexpr const char* kSchema = R"(
   CREATE TABLE IF NOT EXISTS events(number INTEGER PRIMARY KEY, job INTEGER NOT NULL,
     round INTEGER NOT NULL, "when" INTEGER NOT NULL, kind TEXT NOT NULL,
     text TEXT NOT NULL) STRICT;
-  PRAGMA user_version = 3;
 )";
 
-// Columns that earlier versions lack, in the order in which rows are read and written.
-struct AddedColumn {
-  const char* table;
-  const char* name;
-  const char* type;
-};
-constexpr AddedColumn kAddedColumns[] = {
+// Releases up to 0.7.0 added these columns without changing the format's number, so a database of
+// format 3 may have any of them. Rows are read and written in this order.
+constexpr std::array<const char*, 3> kAddedColumns[] = {
     {"jobs", "stopped", "INTEGER NOT NULL DEFAULT 0"},
     {"jobs", "screened", "INTEGER NOT NULL DEFAULT 0"},
     {"jobs", "owner", "TEXT NOT NULL DEFAULT ''"},
@@ -83,12 +82,17 @@ constexpr AddedColumn kAddedColumns[] = {
     {"tasks", "sizes", "BLOB NOT NULL DEFAULT x''"},
 };
 
-void add_column(Database& database, const AddedColumn& column) {
-  Statement find(database, "SELECT 1 FROM pragma_table_info(?1) WHERE name = ?2");
-  if (find.bind(std::string(column.table)).bind(std::string(column.name)).step()) return;
-  database.run((std::string("ALTER TABLE ") + column.table + " ADD COLUMN " + column.name + " " +
-                column.type)
-                   .c_str());
+// In format 4, the results of all jobs are screened, and the owner of a hosted dataset is invited.
+void migrate_to_format_4(Database& database) {
+  for (const auto& [table, name, type] : kAddedColumns) {
+    Statement find(database, "SELECT 1 FROM pragma_table_info(?1) WHERE name = ?2");
+    if (find.bind(std::string(table)).bind(std::string(name)).step()) continue;
+    database.run(std::format("ALTER TABLE {} ADD COLUMN {} {}", table, name, type).c_str());
+  }
+  database.run(R"(
+    ALTER TABLE jobs DROP COLUMN screened;
+    UPDATE jobs SET invited = 1 WHERE json_extract(spec, '$.hosted');
+    PRAGMA user_version = 4;)");
 }
 
 template <class Enum, std::size_t count>
@@ -118,7 +122,6 @@ JobRecord read_job(Statement& row) {
   job.reason = row.text();
   job.spec = rounds::stored_job_spec_from_json(parse_json(row.text(), "the state database: job"));
   job.stopped = row.integer() != 0;
-  job.screened = row.integer() != 0;
   job.owner = row.text();
   job.by_queue = row.integer() != 0;
   job.turn = row.integer();
@@ -233,7 +236,8 @@ void prepare_tables(Database& database) {
   database.run("PRAGMA busy_timeout = 1000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL;");
   Statement version(database, "PRAGMA user_version");
   version.step();
-  if (const std::int64_t found = version.integer(); found != 0 && found != kFormat) {
+  const std::int64_t found = version.integer();
+  if (found != 0 && (found < kFirstFormat || found > kFormat)) {
     throw Error(Errc::bad_input, "the state directory has format " + std::to_string(found) +
                                      ", but this fragagg reads format " + std::to_string(kFormat) +
                                      "; use the version that created it, or another directory");
@@ -241,7 +245,7 @@ void prepare_tables(Database& database) {
   version.run();  // ends the read, which would block writing the schema
   Transaction transaction(database);
   database.run(kSchema);
-  for (const AddedColumn& column : kAddedColumns) add_column(database, column);
+  if (found < 4) migrate_to_format_4(database);
   transaction.commit();
   // Callers hold the aggregator's lock, so they must not wait for another program's.
   database.run("PRAGMA busy_timeout = 50");
@@ -250,14 +254,14 @@ void prepare_tables(Database& database) {
 void put(Database& database, const JobRecord& job) {
   Statement row(database,
                 "INSERT OR REPLACE INTO jobs "
-                "VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15,?16,?17)");
+                "VALUES(?1,?2,?3,?4,?5,?6,?7,?8,?9,?10,?11,?12,?13,?14,?15,?16)");
   row.bind(job.id)
       .bind(word(kJobStates, job.state))
       .bind(job.weights)
       .bind(job.last_round)
       .bind(job.accepted);
   row.bind(job.reason).bind(to_json(job.spec).dump()).bind(std::int64_t{job.stopped});
-  row.bind(std::int64_t{job.screened}).bind(job.owner).bind(std::int64_t{job.by_queue});
+  row.bind(job.owner).bind(std::int64_t{job.by_queue});
   row.bind(job.turn).bind(job.first_digest).bind(static_cast<std::int64_t>(job.first_bytes));
   row.bind(std::int64_t{job.removed}).bind(job.identity).bind(std::int64_t{job.invited}).run();
   if (!job.removed) return;

@@ -67,7 +67,7 @@ Admission Acceptance::admission_of(const TaskRecord& task) const {
   admission.dataset = spec.dataset;
   if (spec.compute) admission.computed_bytes = spec.compute->result_bytes;
   const JobRecord& job = state_.jobs.at(task.job);
-  if (job.screened) admission.tensor_factor = spec.norm_factor;
+  admission.tensor_factor = spec.norm_factor;
   admission.measured_from = state_.weights.at(task.base).pruned ? job.weights : task.base;
   return admission;
 }

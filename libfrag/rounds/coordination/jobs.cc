@@ -82,7 +82,6 @@ std::int64_t Jobs::submit(Change& change, const JobSpec& spec, const Submitter& 
   job.spec = spec;
   job.spec.rule = complete(spec.rule);
   job.last_round = spec.rounds;
-  job.screened = spec.norm_factor > 0;
   change.batch.jobs.push_back(job);
   change.tell(job.id, 0, "submitted",
               spec.name + ": " + count_of(static_cast<std::uint64_t>(spec.rounds), "round"));

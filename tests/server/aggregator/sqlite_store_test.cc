@@ -28,7 +28,7 @@ Batch example() {
   job.last_round = 5;
   job.accepted = 6;
   job.reason = "why";
-  job.stopped = job.screened = job.by_queue = true;
+  job.stopped = job.by_queue = true;
   job.owner = "anna";
   job.turn = 13;
   job.first_digest = "0f";
@@ -185,16 +185,26 @@ TEST_CASE("the coordinator writes the same records to SQLite and to memory") {
 TEST_CASE("a database of version 0.1.0 gets the columns that it lacks") {
   const TempDir dir;
   SqliteStore(dir / "db").write(example());
-  for (const std::string column : {"stopped", "screened", "owner", "by_queue", "turn",
-                                   "first_digest", "first_bytes", "removed", "identity", "invited"})
+  for (const std::string column : {"stopped", "owner", "by_queue", "turn", "first_digest",
+                                   "first_bytes", "removed", "identity", "invited"})
     Database(dir / "db").run(("ALTER TABLE jobs DROP COLUMN " + column).c_str());
-  Database(dir / "db").run("ALTER TABLE tasks DROP COLUMN sizes");
+  Database(dir / "db").run("ALTER TABLE tasks DROP COLUMN sizes; PRAGMA user_version = 3");
   Batch old = example();
   const rounds::JobRecord job = old.jobs[0];
   old.jobs[0] = {job.id,         job.spec,     job.state, job.weights,
                  job.last_round, job.accepted, job.reason};
   old.tasks[0].sizes.clear();
   CHECK(SqliteStore(dir / "db").load() == old);
+}
+
+TEST_CASE("in a database of version 0.4.0, the owner of a hosted dataset becomes invited") {
+  const TempDir dir;
+  Batch old = example();
+  old.jobs[0].spec.hosted = GENERATE(false, true);
+  SqliteStore(dir / "db").write(old);
+  Database(dir / "db").run("ALTER TABLE jobs DROP COLUMN invited; PRAGMA user_version = 3");
+  old.jobs[0].invited = old.jobs[0].spec.hosted;
+  for (int opening = 0; opening < 2; ++opening) CHECK(SqliteStore(dir / "db").load() == old);
 }
 
 TEST_CASE("a database that another program has locked is a trouble until it is free") {

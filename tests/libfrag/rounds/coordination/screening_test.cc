@@ -141,18 +141,13 @@ TEST_CASE("screening: a norm_limit leaves the other checks on, and the lower lim
   CHECK(admission.norm_limit == std::min(spec.norm_limit, kUsualNormFactor));
 }
 
-TEST_CASE("screening: only new jobs with a norm_factor have their tensors measured") {
+TEST_CASE("screening: only jobs with a norm_factor have their tensors measured") {
   JobSpec spec = testing::job_of(1, 1);
   spec.norm_factor = GENERATE(0.0, 50.0);
   testing::Campaign campaign(spec);
   const auto worker = campaign.worker("a");
   const std::string task = campaign.ask(worker);
   CHECK(campaign.coordinator->admit(worker, task).tensor_factor == spec.norm_factor);
-  Batch stored = campaign.store.load();
-  stored.jobs.at(0).screened = false;
-  campaign.store.write(stored);
-  campaign.restart();
-  CHECK(campaign.coordinator->admit(worker, task).tensor_factor == 0);
 }
 
 }  // namespace frag::rounds
