@@ -94,6 +94,7 @@ void Coordinator::stop(std::int64_t job, const std::string& why, StopCause cause
 }
 
 void Coordinator::advance() {
+  tell_of_gone();
   bury_dead();
   const Millis now = clock_();
   if (const auto due = rounds_.deadline(leases_.grace()); due && now >= *due) {
@@ -109,6 +110,22 @@ void Coordinator::advance() {
   }
   if (membership_.end_rests(now)) ++openings_;
   if (measurements_.end_claims(now)) ++openings_;
+}
+
+// Every request advances, and this looks at all workers, so it does that only once a second.
+void Coordinator::tell_of_gone() {
+  const RoundRecord* round = state_.open_round();
+  if (round == nullptr || clock_() < next_look_for_gone_) return;
+  Change told = change();
+  const std::vector<std::int64_t> gone = membership_.newly_gone(round->job, told.now);
+  for (const std::int64_t worker : gone) {
+    const WorkerRecord& record = state_.workers.at(worker);
+    if (!roster_.rests(record, told.now))
+      told.tell(round->job, round->round, "gone", record.name + " no longer answers");
+  }
+  commit(told);
+  for (const std::int64_t worker : gone) membership_.note_gone(worker);
+  next_look_for_gone_ = told.now + 1000;
 }
 
 void Coordinator::bury_dead() {
@@ -336,6 +353,7 @@ Offer<Lease> Coordinator::grant(const JobRecord& job, std::int64_t worker) {
   const std::uint64_t count = speeds_.count_for(job, worker, here, granted.now);
   const TaskRecord task = parts_.issue(granted, worker, *part, count, newest);
   commit(granted);
+  hear(worker, 0);  // its wait is over
   leases_.renew(task, granted.now);
   stragglers_.note_issued(task);
   roster_.note_phase(name_of_worker(worker), "", granted.now);

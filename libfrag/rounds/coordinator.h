@@ -286,6 +286,7 @@ class Coordinator {
   [[noreturn]] void refuse_another(const TaskRecord& task);
   Offer<Lease> grant(const JobRecord& job, std::int64_t worker);
   const WeightsRecord& weights_of(std::int64_t version) const;
+  void tell_of_gone();
   void bury_dead();
   void note_loss(const TaskRecord& task);
   bool is_idle(std::int64_t worker) const;
@@ -314,6 +315,7 @@ class Coordinator {
   const Rounds rounds_{state_};
   const Retention retention_{state_};
 
+  Millis next_look_for_gone_ = 0;
   Millis progress_ = 0;            // when a job last began or resumed, or got a result
   std::optional<Millis> blocked_;  // since when reason_to_make_way() has seen an obstacle
   // queue_order() as of that number of changes; a list asks for the status of every queued job.

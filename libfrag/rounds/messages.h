@@ -179,7 +179,8 @@ struct Activity {
 
 struct WorkerStatus {
   std::string name;
-  // "waiting" | "training" | "measuring" | "left" (its job has ended) | "gone" (silent)
+  // "waiting" | "training" | "measuring" | "left" (its job has ended) | "silent" (it has not asked
+  // for its next task) | "gone" (silent for longer than a lease)
   std::string state;
   std::int64_t taken = 0;
   std::int64_t late = 0;
@@ -218,7 +219,7 @@ struct EventStatus {
   std::int64_t number = 0;  // from 1, over all jobs
   double when = 0;          // seconds since the Unix epoch
   std::int64_t round = 0;   // 0 if the event does not belong to a round
-  std::string kind;         // one word: "closed", "late", "refused", "paused", ...
+  std::string kind;         // one word: "gone", "late", "refused", "paused", ...
   std::string text;
 };
 

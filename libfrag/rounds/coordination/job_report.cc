@@ -58,10 +58,14 @@ WorkerStatus JobReport::worker_status(const WorkerRecord& worker, const MemberRe
   } else if (measurements_.measures(worker.id, now)) {
     status.state = "measuring";
   } else {
-    // Workers end with their job.
+    constexpr Millis kBetweenCalls = 5'000;
     const std::optional<Millis> end = end_of(state_, member.job);
-    const bool stays = membership_.is_here(worker.id, end.value_or(now));
-    status.state = !stays ? "gone" : end ? "left" : "waiting";
+    // A worker ends with its job, but only one that has called since then can know of it.
+    status.state = end && membership_.has_called_since(worker.id, *end)            ? "left"
+                   : !membership_.is_here(worker.id, now)                          ? "gone"
+                   : !membership_.has_called_since(worker.id, now - kBetweenCalls) ? "silent"
+                   : end                                                           ? "left"
+                                                                                   : "waiting";
   }
   return status;
 }

@@ -122,12 +122,27 @@ std::optional<std::int64_t> Membership::worker_of(const std::string& token) cons
 void Membership::hear(std::int64_t worker, Millis wait, Millis now) {
   const auto job = state_.jobs.find(state_.workers.at(worker).job);
   const double lease = job == state_.jobs.end() ? kHereSeconds : job->second.spec.lease_s;
-  heard_[worker] = {now, now + wait + millis(lease)};
+  heard_[worker] = {now, now + wait, now + wait + millis(lease)};
 }
 
 bool Membership::is_here(std::int64_t worker, Millis now) const {
   const auto heard = heard_.find(worker);
   return heard != heard_.end() && heard->second.until > now;
+}
+
+bool Membership::has_called_since(std::int64_t worker, Millis when) const {
+  const auto heard = heard_.find(worker);
+  return heard != heard_.end() && heard->second.end_of_wait >= when;
+}
+
+std::vector<std::int64_t> Membership::newly_gone(std::int64_t job, Millis now) const {
+  std::vector<std::int64_t> gone;
+  for (const auto& [worker, heard] : heard_) {
+    if (heard.until <= now && !heard.is_noted_as_gone && !heard.is_assumed &&
+        state_.workers.at(worker).job == job)
+      gone.push_back(worker);
+  }
+  return gone;
 }
 
 const Abilities* Membership::abilities_of(std::int64_t worker) const {

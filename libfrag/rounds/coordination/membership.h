@@ -20,6 +20,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "libfrag/rounds/coordination/change.h"
 #include "libfrag/rounds/state.h"
@@ -69,6 +70,12 @@ class Membership {
   // Notes that the worker was heard from and stays in its call for `wait`.
   void hear(std::int64_t worker, Millis wait, Millis now);
   bool is_here(std::int64_t worker, Millis now) const;
+  // Whether it was in a call at that time or later, as far as its announced wait tells.
+  bool has_called_since(std::int64_t worker, Millis when) const;
+  // The workers of the job that are no longer here, and whose loss has not been noted.
+  std::vector<std::int64_t> newly_gone(std::int64_t job, Millis now) const;
+  // That holds until it is heard from again.
+  void note_gone(std::int64_t worker) { heard_.at(worker).is_noted_as_gone = true; }
   // is_here() at that time; valid as long as this object.
   IsHere here(Millis now) const;
   // Those with which it last asked for a task; nullptr if it has not since the start.
@@ -96,8 +103,10 @@ class Membership {
  private:
   struct Heard {
     Millis when = 0;
+    Millis end_of_wait = 0;
     Millis until = 0;         // a silent worker counts as here until then
     bool is_assumed = false;  // by restart()
+    bool is_noted_as_gone = false;
   };
 
   void make_room(Change& change) const;

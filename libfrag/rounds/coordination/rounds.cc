@@ -105,9 +105,6 @@ void Rounds::close(Change& change, const Closing& closing, const std::string& di
   round.sent = traffic.sent;
   change.batch.rounds.push_back(round);
   change.batch.weights.push_back({closing.version, job.id, closing.round, digest, bytes, false});
-  change.tell(
-      job.id, closing.round, "closed",
-      count_of(closing.results.size(), "result") + ", weights " + std::to_string(closing.version));
   if (closing.round >= job.last_round) {
     const std::string all =
         count_of(static_cast<std::uint64_t>(job.spec.rounds), "round") + " done";

@@ -19,7 +19,7 @@ function about_workers({ workers, stranded, shortage }) {
   }
   if (stranded) return `The job is stranded: ${stranded}.`;
   const more = lost.length > 5 ? ` and ${number(lost.length - 5)} more` : "";
-  return lost.length > 0 && `Lost: ${lost.slice(0, 5).join(", ")}${more}. Others do their work.`;
+  return lost.length > 0 && `Gone: ${lost.slice(0, 5).join(", ")}${more}. Others do their work.`;
 }
 
 function about_failures({ workers, shortage }) {
@@ -34,7 +34,7 @@ function about_failures({ workers, shortage }) {
 
 function about_open_round(status, recent, later) {
   const open = status.history.at(-1);
-  if (open?.state !== "open" || !recent.length) return "";
+  if (status.state === "paused" || open?.state !== "open" || !recent.length) return "";
   const usual = sum(recent, "seconds") / recent.length;
   return open.seconds + later > Math.max(60, SLOW * usual)
     && `Round ${open.round} is slow: it has ${open.taken} of ${status.needed} results, and others `

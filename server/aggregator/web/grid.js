@@ -1,29 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Shows the grid as a whole: its workers, its queue, the use of quotas, and how to join.
+// Shows the grid as a whole: its queue, the use of quotas, and how to join.
 import { $, make, number, token } from "./asking.js";
-import {
-  SPENT_TITLES, bytes_text, fill_table, heard_text, spent_cells, state_of, with_phase,
-} from "./job.js";
-
-const SHOWN_WORKERS = 500;
-const ORDER = ["failing", "working", "waiting", "resting", "gone"];
-
-function show_workers(all) {
-  const count = (state) => all.filter((one) => one.state === state).length;
-  const caption = ORDER.filter(count).map((state) => `${number(count(state))} ${state}`).join(", ");
-  const workers = [...all].sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state));
-  const rows = workers.slice(0, SHOWN_WORKERS).map((one) => [
-    one.name, make("td", { class: one.state }, with_phase(one.state, one)), one.reason,
-    one.system, one.device, one.speed > 0 ? one.speed.toFixed(1) : "",
-    make("td", { class: "heard" }, heard_text(one.heard)), ...spent_cells(one),
-  ]);
-  const more = all.length > SHOWN_WORKERS ? `; the first ${SHOWN_WORKERS} are shown` : "";
-  fill_table($("desktops"), caption ? caption + more : "No worker has been here in the last day.",
-    ["Worker", "State", "Reason", "System and version", "Device", "Fragments/s", "Last contact",
-      ...SPENT_TITLES],
-    [false, false, false, false, false, true, false, true, true, true], rows);
-}
+import { bytes_text, fill_table, state_of } from "./job.js";
 
 function show_queue(queue) {
   const rows = queue.map((one) => [String(one.job), one.name, one.owner, state_of(one)]);
@@ -79,18 +58,30 @@ function commands_of({ invites, install, wheel }) {
   ];
 }
 
+// A line that begins with # explains the commands after it.
+function line_to_copy(text) {
+  if (text.startsWith("#")) return make("p", {}, text.slice(2));
+  const code = make("code", {}, text);
+  const copy = make("button", { "aria-label": `Copy ${text}` }, "Copy");
+  copy.onclick = () => {
+    getSelection().selectAllChildren(code);
+    document.execCommand("copy"); // a page without TLS has no navigator.clipboard
+    copy.textContent = "Copied";
+  };
+  return make("p", { class: "command" }, code, copy);
+}
+
 // What was shown last. Unchanged tables stay, so that their text can be selected.
 let shown = "";
 
 export function show_grid(grid) {
   const is_centre = !$("sites").hidden && !grid.workers.length && !grid.queue.length;
-  $("grid").hidden = is_centre;
-  const now = JSON.stringify(grid, (key, value) => (key === "heard" ? heard_text(value) : value));
+  $("grid").hidden = $("working").hidden = is_centre;
+  const now = JSON.stringify([grid.queue, grid.owners, commands_of(grid)]);
   if (now === shown) return;
   if (!shown) $("join").open = grid.workers.every(({ state }) => state === "gone");
   shown = now;
-  show_workers(grid.workers);
   show_queue(grid.queue);
   show_quotas(grid.owners);
-  $("commands").textContent = commands_of(grid).join("\n");
+  $("commands").replaceChildren(...commands_of(grid).map(line_to_copy));
 }

@@ -18,14 +18,11 @@ export const seconds_text = (seconds) => (seconds < 60 ? `${seconds.toFixed(1)} 
     : `${Math.floor(seconds / 3600)} h ${Math.floor(seconds % 3600 / 60)} min`);
 // The history has only the newest rounds. `earlier` has the totals of the rounds before them.
 const earlier = (status, key) => status.earlier?.[key] ?? 0;
-const total = (status, key) =>
-  status.history.reduce((all, one) => all + one[key], earlier(status, key));
 export const rounds_so_far = (status) => earlier(status, "closed") + status.history.length;
 const words = (text) => text.replaceAll("_", " ");
 
-// A job ends by itself, is stopped by a person or a rule, or cannot continue. A worker ends with
-// its job, or is lost.
-const STATES = { open: "running", finished: "ended", left: "ended", gone: "lost" };
+// A job ends by itself, is stopped by a person or a rule, or cannot continue.
+const STATES = { open: "running", finished: "ended" };
 export const state_of = ({ state }) => STATES[state] ?? words(state);
 export const has_ended = ({ state }) => state === "finished" || state === "stopped";
 
@@ -41,7 +38,6 @@ export function show_job(status) {
   show_figures(status);
   show_weights(status);
   show_rounds(status);
-  show_workers(status.workers);
   show_events(status.events);
   show_time(status, 0);
 }
@@ -72,11 +68,7 @@ function show_figures(status) {
   } else {
     figures.quorum = String(status.needed);
   }
-  if (status.nodes) figures.nodes = number(status.nodes);
-  if (status.rule) figures.rule = status.rule;
   figures["workers connected"] = `${here} of ${status.workers.length}`;
-  figures.received = bytes_text(total(status, "received"));
-  figures.sent = bytes_text(total(status, "sent"));
   $("figures").replaceChildren(...Object.entries(figures).map(([name, value]) =>
     make("div", {}, make("dt", {}, name), make("dd", {}, value))));
   $("progress").setAttribute("aria-valuemax", status.rounds);
@@ -128,40 +120,6 @@ function show_rounds(status) {
   const numeric = [false, false, ...Array(10 + rare.length).fill(true)];
   fill_table($("rounds"), caption, columns, numeric, rows);
   $("rounds").rows[1]?.cells[7 + rare.length].setAttribute("id", "newest-time");
-}
-
-// In whole minutes, because the status is only sent again when its minutes change.
-// The last three columns of a table of workers: where the time of the newest task went.
-export const SPENT_TITLES = ["Download", "Computing", "Upload"];
-export const spent_cells = ({ spent }) => (spent ? [
-  `${seconds_text(spent.download_s)}, ${bytes_text(spent.download_bytes)}`,
-  seconds_text(spent.compute_s),
-  `${seconds_text(spent.upload_s)}, ${bytes_text(spent.upload_bytes)}`,
-] : ["", "", ""]);
-export const with_phase = (state, { phase }) => (phase ? `${state} (${phase})` : state);
-export const heard_text = (seconds) => (seconds < 60 ? "< 1 min ago"
-  : `${seconds_text(60 * Math.floor(seconds / 60)).replace(" 0 s", "")} ago`);
-
-// "3 lost, 6 training"
-function states_text(workers) {
-  const states = workers.map(state_of);
-  return [...new Set(states)]
-    .map((state) => `${number(states.filter((one) => one === state).length)} ${state}`).join(", ");
-}
-
-function show_workers(all) {
-  // Lost workers come first, because only the top of a long table is visible.
-  const workers = [...all].sort((a, b) => (b.state === "gone") - (a.state === "gone"));
-  const rows = workers.map((worker) => [
-    worker.name, make("td", { class: worker.state }, with_phase(state_of(worker), worker)),
-    number(worker.taken), number(worker.late),
-    worker.speed > 0 ? worker.speed.toFixed(1) : "",
-    make("td", { class: "heard" }, heard_text(worker.heard)), ...spent_cells(worker),
-  ]);
-  const caption = workers.length ? states_text(workers) : "No workers yet.";
-  fill_table($("workers"), caption,
-    ["Worker", "State", "Taken", "Late", "Fragments/s", "Last contact", ...SPENT_TITLES],
-    [false, false, true, true, true, false, true, true, true], rows);
 }
 
 // The time of day, and the date unless it is today.

@@ -8,6 +8,7 @@ import { draw_charts, forget_charts } from "./charts.js";
 import { show_grid } from "./grid.js";
 import { has_ended, show_job, show_time, state_of } from "./job.js";
 import { show_sites } from "./sites.js";
+import { show_workers } from "./workers.js";
 
 const STATUS_MS = 1500;
 const LIST_MS = 10000;
@@ -62,7 +63,7 @@ async function ask_status(job) {
   view.tag = response.headers.get("ETag");
   view.status = status;
   view.fetched = performance.now();
-  $("main").hidden = false;
+  $("main").hidden = $("job").hidden = false;
   show_job(status);
   show_attention(status, 0);
   draw_charts(status);
@@ -83,14 +84,14 @@ async function update() {
       if (performance.now() - view.listed > LIST_MS || view.status === null) {
         view.newest = await list_jobs();
         show_sites(await get_json("/v1/sites"));
-        show_grid(await get_json("/v1/grid"));
+        view.grid = await get_json("/v1/grid");
+        show_grid(view.grid);
         await show_health();
       }
       const job = view.chosen ?? view.newest;
-      $("to-grid").hidden = job === null;
       if (job === null) {
         $("load").textContent = "";
-        $("main").hidden = true;
+        $("main").hidden = $("job").hidden = true;
         $("empty").hidden = !$("sites").hidden;
       } else {
         $("empty").hidden = true;
@@ -98,6 +99,7 @@ async function update() {
         await ask_status(job);
         $("load").textContent = has_ended(view.status) ? "" : "Live.";
       }
+      show_workers(job === null ? [] : view.status?.workers, view.grid?.workers);
     } while (again);
     say_problem("status", "");
   } catch (error) {

@@ -75,7 +75,7 @@ TEST_CASE("events are listed in order, even after a restart") {
   campaign.do_round(worker);
   campaign.restart();
   CHECK(kinds(campaign.status()) ==
-        std::vector<std::string>{"submitted", "opened", "joined", "closed", "finished"});
+        std::vector<std::string>{"submitted", "opened", "joined", "finished"});
 }
 
 TEST_CASE("bytes count in the round in which they were transferred") {

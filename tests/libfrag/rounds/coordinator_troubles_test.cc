@@ -43,6 +43,26 @@ struct TroubledGrid : testing::Campaign {
 
 }  // namespace
 
+TEST_CASE("a killed worker is silent, then gone with one event, and has not left with its job") {
+  TroubledGrid grid;
+  const std::int64_t killed = grid.worker("killed"), steady = grid.worker("steady");
+  grid.coordinator->give_up(killed, grid.ask(killed));
+  const auto state_after = [&](int seconds) {
+    for (int second = 0; second < seconds; ++second) {
+      grid.wait(1);
+      grid.coordinator->heartbeat(steady, grid.ask(steady), {});
+    }
+    return grid.status().workers.front().state;
+  };
+  CHECK(state_after(4) == "waiting");
+  CHECK(state_after(2) == "silent");
+  CHECK(state_after(8) == "gone");
+  CHECK(std::ranges::count(grid.status().events, "gone", &EventStatus::kind) == 1);
+  grid.coordinator->stop(1, "enough");
+  CHECK(grid.status().workers.front().state == "gone");
+  CHECK(grid.status().workers.back().state == "left");
+}
+
 TEST_CASE("a job that no worker can do makes way only if that helps another") {
   const auto kind = GENERATE(FailureKind::of_job, FailureKind::retrying, FailureKind::of_machine);
   const bool is_awaited = GENERATE(false, true), has_helper = GENERATE(false, true);

@@ -70,7 +70,7 @@ def measurement_of(number):
 
 def event_of(number):
     kind, text = (
-        ("closed", "9 of 12 parts, 34.1 s"),
+        ("gone", "bench-3 no longer answers"),
         ("late", "bench-4, part 3"),
         ("measured", "accuracy 0.899, loss 0.31"),
     )[number % 3]
@@ -175,12 +175,19 @@ def check_look(tab, rounds, width, scheme):
     assert markup == 0, "the text of an event became markup"
     page_width = tab.value("document.documentElement.scrollWidth")
     assert page_width <= width, "the page is wider than the window"
+    tops = [
+        tab.value(f"document.getElementById('{name}').getBoundingClientRect().top")
+        for name in ("figures", "workers", "learning")
+    ]
+    assert tops == sorted(tops) and (width < 1000 or tops[1] < 550), tops
+    frame = "document.getElementById('workers').parentElement"
+    assert width < 1000 or tab.value(f"{frame}.scrollWidth <= {frame}.clientWidth")
     chart = "Chart.getChart('rounds-chart').data"
     bars = tab.value(f"{chart}.labels.length")
     assert bars <= max(3, width / 5), bars
     labels = tab.value(f"{chart}.datasets.map((one) => one.label)")
     assert labels == ["nodes", "quorum", "taken", "late", "refused"], labels
-    assert text_of(tab, "workers").startswith("3 lost, 6 training, 3 waiting")
+    assert text_of(tab, "workers").startswith("3 gone, 6 training, 3 waiting")
     background = tab.value("getComputedStyle(document.body).backgroundColor")
     assert (background == "rgb(23, 25, 30)") == (scheme == "dark"), background
 
@@ -189,7 +196,7 @@ def check_looks(address, url, shown, folder):
     tab = open_tab(address, "about:blank")
     for rounds in (3, 387):
         shown["status"] = status_of(rounds)
-        for width in (1200, 360):
+        for width in (1440, 1024, 360):
             for scheme in ("light", "dark"):
                 tab.look(width, scheme)
                 tab.load(url)
@@ -239,12 +246,17 @@ def check_live(address, url, shown):
     assert shown["sent"] <= 1, shown
     unnamed = tab.value(UNNAMED)
     assert unnamed == [], unnamed
-    shown["status"] = status_of(5) | {"state": "paused", "reason": "a look at the data"}
+    long_round = status_of(5)
+    long_round["history"][-1]["seconds"] = 900
+    shown["status"] = long_round
+    wait_text(tab, "attention", "Round 5 is slow")
+    shown["status"] = long_round | {"state": "paused", "reason": "a look at the data"}
     wait_text(tab, "state", "paused: a look at the data")
+    assert "slow" not in text_of(tab, "attention")
     assert text_of(tab, "trouble") == ""
     shown["status"] = status_of(5) | {"trouble": "the disk is full"}
     wait_text(tab, "trouble", "the disk is full")
-    assert text_of(tab, "attention") == "Lost: bench-3, bench-7, bench-11. Others do their work."
+    assert text_of(tab, "attention") == "Gone: bench-3, bench-7, bench-11. Others do their work."
     shown["status"] = status_of(5) | {"workers": [worker_of(0, 5)]}
     wait_text(tab, "attention", "Nothing needs attention")
     shown["status"] = status_of(5) | {"stranded": "no mirror has its dataset"}
@@ -266,12 +278,15 @@ def check_real(address, work):
         tab = open_tab(address, url)
         for token in ("wrong", "secret"):
             tab.wait("document.getElementById('ask')?.hidden === false", "the question for a token")
+            assert ("not valid" in text_of(tab, "problem")) == (token == "secret")
             tab.value(f"document.getElementById('token').value = '{token}'")
             tab.value("document.querySelector('#ask button').click()")
         wait_text(tab, "commands", f"frag submit job.toml --aggregator {url[:-1]}")
         absence = {"name": "<i>laptop</i>", "reason": "it runs on battery", "system": "Plan 9"}
         call(port, "POST", "/v1/absences", absence, token="secret")
-        wait_text(tab, "desktops", "<i>laptop</i>restingit runs on batteryPlan 9")
+        wait_text(tab, "workers", "<i>laptop</i>Plan 9restingit runs on battery")
+        tab.value("document.querySelector('#commands button').click()")
+        assert tab.value("String(getSelection())") == f"frag worker --aggregator {url[:-1]} --stay"
         for number in (1, 2):
             call(port, "POST", "/v1/jobs", job(nodes=1, rounds=1, quorum=1.0), token="secret")
             call(port, "PUT", f"/v1/jobs/{number}/weights", weights, token="secret")
@@ -282,7 +297,7 @@ def check_real(address, work):
             call(port, "PUT", f"/v1/tasks/{lease['task']}/result", weights, token=worker)
             wait_text(tab, "figures", "1 of 1")
             wait_text(tab, "state", "ended")
-            wait_text(tab, "workers", "w")
+            wait_text(tab, "workers", "wleft1")
         tab.value("document.getElementById('jobs').value = '1'")
         tab.value("document.getElementById('jobs').onchange()")
         wait_job(tab, 1, "the earlier job")

@@ -130,7 +130,7 @@ def main():
                 worker.deliver(worker.ask())
             wait_for_end(port, good)
             kinds = check_end(port, bad, refused=3, foreign=5, repeated=2, late=1)
-            assert {"refused", "foreign", "late", "silent", "closed", "finished"} <= kinds, kinds
+            assert {"refused", "foreign", "late", "silent", "finished"} <= kinds, kinds
             check_end(port, good, refused=0, foreign=0, repeated=0, late=0, reissued=0)
         finally:
             aggregator.process.kill()

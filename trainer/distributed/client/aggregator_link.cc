@@ -185,11 +185,6 @@ std::string AggregatorLink::weights(std::int64_t version) {
   return download(path_of_weights(version) + naming(followed_), name_of_weights(version));
 }
 
-ArrivingFile AggregatorLink::begin_weights(std::int64_t version, std::uint64_t wanted) {
-  return lanes_.begin(at(path_of_weights(version)), wanted, kMostWeightBytes,
-                      name_of_weights(version));
-}
-
 void AggregatorLink::fill_weights(std::int64_t version, ArrivingFile& file,
                                   std::optional<std::int64_t> since) {
   const std::string query = since ? "?since=" + std::to_string(*since) : "";

@@ -109,9 +109,8 @@ class AggregatorLink {
   // kept. After Errc::unavailable the next call for the same version resumes the transfer; so do
   // all uploads.
   std::string weights(std::int64_t version);
-  // For one who has parts of that file already: as Lanes::begin() and Lanes::fill(), unchecked.
+  // For one who has parts of that file already: as Lanes::fill(), unchecked.
   // With `since`, the file is that of the steps from that version on.
-  ArrivingFile begin_weights(std::int64_t version, std::uint64_t wanted);
   void fill_weights(std::int64_t version, ArrivingFile& file,
                     std::optional<std::int64_t> since = {});
 

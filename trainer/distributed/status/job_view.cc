@@ -124,7 +124,9 @@ std::vector<std::string> head_lines(const JobStatus& status, std::size_t width) 
 // Busy workers first, gone ones last.
 std::vector<WorkerStatus> in_order(std::vector<WorkerStatus> workers) {
   std::ranges::stable_sort(workers, {}, [](const WorkerStatus& worker) {
-    return worker.state == "gone" || worker.state == "left" ? 2 : worker.state == "waiting" ? 1 : 0;
+    return worker.state == "gone" || worker.state == "left"        ? 2
+           : worker.state == "waiting" || worker.state == "silent" ? 1
+                                                                   : 0;
   });
   return workers;
 }
@@ -204,7 +206,7 @@ std::vector<std::string> change_lines(const JobStatus& before, const JobStatus& 
   std::vector<std::string> lines;
   const std::int64_t told = before.events.empty() ? 0 : before.events.back().number;
   for (const EventStatus& event : now.events) {
-    if (event.number > told && event.kind != "closed") lines.push_back(event_line(event));
+    if (event.number > told) lines.push_back(event_line(event));
   }
   const std::int64_t ended = totals_of(before).closed;  // rounds close in order
   for (const RoundStatus& round : closed_rounds(now)) {

@@ -22,6 +22,7 @@ if (location.hash.startsWith("#token=")) {
 }
 export let token = sessionStorage.getItem("token") ?? "";
 let asking = null;
+let has_typed_token = false;
 
 // Resolves when the user has entered a token.
 function ask_for_token() {
@@ -35,7 +36,8 @@ function ask_for_token() {
       sessionStorage.setItem("token", token);
       $("token").value = "";
       $("ask").hidden = true;
-      asking = null;
+      say_problem("token", "");
+      [asking, has_typed_token] = [null, true];
       resolve();
     };
   });
@@ -55,6 +57,7 @@ export async function get(path, signal, tag = null) {
     const response = await fetch(path, { headers, signal });
     if (response.ok || response.status === 304) return response;
     if (response.status === 401) {
+      if (used === token && has_typed_token) say_problem("token", "That token is not valid here.");
       if (used === token) await ask_for_token();
       continue;
     }

@@ -114,7 +114,6 @@ TEST_CASE("each change is one line") {
   rounds::JobStatus now = before;
   now.history[2].state = "closed";
   now.history[2].taken = 3;
-  now.events.push_back({3, 1.7e9, 3, "closed", "round 3 closed"});
   now.events.push_back({4, 1.7e9, 3, "measured", "accuracy 0.8"});
   now.state = "paused";
   now.reason = "asked for";
