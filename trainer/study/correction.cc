@@ -2,52 +2,17 @@
 #include "trainer/study/correction.h"
 
 #include <algorithm>
-#include <valarray>
 
 namespace frag::trainer::studies {
 
 namespace {
 
-using ByClass = std::valarray<double>;
-
-// How the points of a condition divide each mapped class among the true ones.
-class Confusion {
- public:
-  explicit Confusion(const std::vector<CountedSpecimen>& specimens)
-      : named_(specimens.front().mapped.size(), ByClass(specimens.front().mapped.size())) {
-    for (const CountedSpecimen& one : specimens) {
-      for (const CountedPoint& point : one.points) {
-        if (point.named) ++named_[point.predicted][*point.named];
-      }
-    }
-  }
-
-  // The points that a class lacks to `least` are taken to agree with the map.
-  ByClass corrected(const std::vector<double>& mapped, double least) const {
-    ByClass shares(mapped.size());
-    for (std::size_t c = 0; c < mapped.size(); ++c) {
-      ByClass row = named_[c];
-      row[c] += std::max(0.0, least - row.sum());
-      shares += row * (mapped[c] / row.sum());
-    }
-    return shares;
-  }
-
-  // Of a named point from what its condition leads one to expect.
-  ByClass departure(const CountedPoint& point) const {
-    ByClass made = named_[point.predicted] / -named_[point.predicted].sum();
-    made[point.named.value()] += 1;
-    return made;
-  }
-
- private:
-  std::vector<ByClass> named_;
-};
+using ByClass = PointConfusion::ByClass;
 
 // The mean departure of each specimen's points, and how much of it is more than chance.
 class Departures {
  public:
-  Departures(const std::vector<CountedSpecimen>& specimens, const Confusion& confusion) {
+  Departures(const std::vector<CountedSpecimen>& specimens, const PointConfusion& confusion) {
     double all = 0, of_points = 0, of_means = 0, counted = 0;
     for (const CountedSpecimen& one : specimens) {
       ByClass& mean = means_.emplace_back(one.mapped.size());
@@ -103,7 +68,8 @@ std::vector<CountedShare> count_of_condition(const std::vector<CountedSpecimen>&
 
 std::vector<SpecimenValues> corrected_by_points(const std::vector<CountedSpecimen>& specimens,
                                                 const CountedClasses& counted) {
-  const Confusion confusion(specimens);
+  PointConfusion confusion(specimens.front().mapped.size());
+  for (const CountedSpecimen& one : specimens) confusion.add(one.points);
   const Departures departures(specimens, confusion);
   std::vector<SpecimenValues> all(specimens.front().mapped.size());
   const auto total = [&](const ByClass& areas) {

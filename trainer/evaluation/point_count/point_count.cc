@@ -89,15 +89,27 @@ Interval part_of_both(const Interval& part, const Interval& rest) {
 
 }  // namespace
 
-std::vector<double> corrected_shares(std::span<const double> mapped,
-                                     std::span<const CountedPoint> points) {
-  std::vector<double> named(mapped.size()), shares(mapped.size());
-  for (const CountedPoint& point : points) named[point.predicted] += point.named ? 1 : 0;
+void PointConfusion::add(std::span<const CountedPoint> points) {
   for (const CountedPoint& point : points) {
-    if (point.named) shares[*point.named] += mapped[point.predicted] / named[point.predicted];
+    if (point.named) ++named_[point.predicted][*point.named];
   }
-  for (std::size_t c = 0; c < mapped.size(); ++c) shares[c] += named[c] == 0 ? mapped[c] : 0;
+}
+
+PointConfusion::ByClass PointConfusion::corrected(std::span<const double> mapped,
+                                                  double least) const {
+  ByClass shares(mapped.size());
+  for (std::size_t c = 0; c < mapped.size(); ++c) {
+    ByClass row = named_[c];
+    row[c] += std::max(0.0, least - row.sum());
+    shares += row * (mapped[c] / row.sum());
+  }
   return shares;
+}
+
+PointConfusion::ByClass PointConfusion::departure(const CountedPoint& point) const {
+  ByClass made = named_[point.predicted] / -named_[point.predicted].sum();
+  made[point.named.value()] += 1;
+  return made;
 }
 
 Interval exact_interval(std::uint64_t hits, std::uint64_t trials) {
@@ -107,7 +119,10 @@ Interval exact_interval(std::uint64_t hits, std::uint64_t trials) {
 std::vector<CountedShare> count_shares(std::span<const double> mapped,
                                        std::span<const CountedPoint> points,
                                        const CountedClasses& counted) {
-  const std::vector<double> shares = counted.shares_of(corrected_shares(mapped, points));
+  PointConfusion confusion(mapped.size());
+  confusion.add(points);
+  const PointConfusion::ByClass areas = confusion.corrected(mapped);
+  const std::vector<double> shares = counted.shares_of({begin(areas), end(areas)});
   std::vector<CountedShare> all;
   for (std::uint32_t c = 0; c < mapped.size(); ++c) {
     CountedShare& own = all.emplace_back(

@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 #include <span>
+#include <valarray>
 #include <vector>
 
 #include "trainer/evaluation/metrics/bootstrap.h"
@@ -36,9 +37,23 @@ struct CountedShare {
 // The exact 95 % interval of Clopper and Pearson (1934); from 0 to 1 without trials.
 Interval exact_interval(std::uint64_t hits, std::uint64_t trials);
 
-// Each class of the map is divided as its named points are. Without any, it stays as it is.
-std::vector<double> corrected_shares(std::span<const double> mapped,
-                                     std::span<const CountedPoint> points);
+// How the named points divide each mapped class among the true ones.
+class PointConfusion {
+ public:
+  using ByClass = std::valarray<double>;
+
+  explicit PointConfusion(std::size_t classes) : named_(classes, ByClass(classes)) {}
+  void add(std::span<const CountedPoint> points);
+
+  // Divides each `mapped` share as its points are. If a class has fewer than `least` points, the
+  // missing ones are taken to agree with the map.
+  ByClass corrected(std::span<const double> mapped, double least = 1) const;
+  // How far one of these named points is from what its mapped class leads one to expect.
+  ByClass departure(const CountedPoint& point) const;
+
+ private:
+  std::vector<ByClass> named_;  // by the mapped class
+};
 
 // `mapped` has the share of each class in the whole map; `points` are drawn evenly from it, and are
 // at least one. The shares sum to 1. An interval holds whichever classes the unnamed points have.
