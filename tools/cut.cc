@@ -3,6 +3,8 @@
 // frag cut: makes a dataset from images and a recipe, or adds images to one.
 #include "frag/cut.h"
 
+#include <algorithm>
+#include <array>
 #include <iostream>
 #include <memory>
 #include <set>
@@ -80,6 +82,13 @@ Json cut_json(const CutRequest& options, const CutResult& result) {
           {"specimens", result.specimens}};
 }
 
+// These spoil what is learned from the dataset, or its test. The others are facts.
+void tell_by_kind(const Notice& notice) {
+  constexpr std::array kWarnings{"copies_in_two_classes", "specimens_in_two_splits", "dark",
+                                 "clipped"};
+  std::ranges::contains(kWarnings, notice.kind) ? tell_warning(notice) : tell_note(notice);
+}
+
 void run(CutArguments& arguments) {
   CutRequest& cutting = arguments.cut;
   cutting.recipe = arguments.recipe.file;
@@ -92,7 +101,7 @@ void run(CutArguments& arguments) {
                                          : Storage::copy;
   const CutResult result = cut(cutting);
   tell_skipped(result.skipped, result.notices);
-  tell_notes(result.notes, result.notices);
+  for (const std::string& text : result.notes) tell_by_kind(result.notices.of(text));
   if (arguments.json) {
     std::cout << json_text(cut_json(cutting, result)) << "\n";
   } else {

@@ -120,7 +120,6 @@ void Printer::clear_bar() {
 
 std::string line_of(const Event& event, const std::string& program) {
   switch (event.kind) {
-    case Event::Kind::status:
     case Event::Kind::note:
       return "note: " + event.text;
     case Event::Kind::warning:

@@ -126,7 +126,7 @@ void require_white(const ImageFile& file, std::uint32_t page, const Recipe& reci
   if (const char* kind = file.unbounded(page); kind && recipe.contrast == Contrast::none) {
     throw Error(Errc::bad_input,
                 Notice("no_white", std::string("samples of ") + kind + " have no fixed white",
-                       {"cut with {}, or scale the values to 8 or 16 bits and save it again",
+                       {"give {}, or scale the values to 8 or 16 bits and save it again",
                         {{"contrast", "stretch"}}}));
   }
 }

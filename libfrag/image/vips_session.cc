@@ -67,8 +67,11 @@ VipsWarnings::~VipsWarnings() {
 }
 
 std::string first_complaint(const vips::VError& error) {
-  const std::string all(error.what());
-  return all.empty() ? all : " (" + all.substr(0, all.find('\n')) + ")";
+  const std::string all(error.what()), first = all.substr(0, all.find('\n'));
+  // libvips puts the name of its class or operation first, as in "VipsJpeg: premature end".
+  const std::size_t colon = first.find(": ");
+  return first.empty() ? first
+                       : " (" + first.substr(colon == std::string::npos ? 0 : colon + 2) + ")";
 }
 
 }  // namespace frag

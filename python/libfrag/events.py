@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-_PREFIXES = {"status": "note: ", "note": "note: ", "warning": "warning: "}
+_PREFIXES = {"note": "note: ", "warning": "warning: "}
 _SECONDS_BETWEEN_LINES = 30  # of progress in a log
 
 

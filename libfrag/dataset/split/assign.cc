@@ -50,13 +50,14 @@ void require_enough(std::span<const SplitGroup> groups, std::span<const SplitSha
   const std::string fewer = groups.size() < 2
                                 ? "<split train> (everything in one split)"_spelled
                                 : "<split> \""_spelled + std::to_string(groups.size()) + " folds\"";
-  throw Error(Errc::bad_input,
-              count_of(groups.size(), "group") + " for " + std::to_string(splits.size()) +
-                  " splits (" + join(names, ", ") +
-                  "), and every split needs at least one (a group is one image, or all images with "
-                  "the same group name from <group> or a table); add images, or ask for fewer "
-                  "splits, for example "_spelled +
-                  fewer);
+  throw Error(
+      Errc::bad_input,
+      count_of(groups.size(), "specimen") + " for " + std::to_string(splits.size()) + " splits (" +
+          join(names, ", ") +
+          "), and every split needs at least one (a specimen is one image, or all images with "
+          "the same name from <group> or a table); add images, or ask for fewer "
+          "splits, for example "_spelled +
+          fewer);
 }
 
 // A group as Splitter::v1 sees it.
@@ -253,14 +254,14 @@ std::string note_on_splits(std::span<const SplitShare> splits,
     names.push_back(splits[i].name);
     asked.push_back(format_fixed(splits[i].share * 100, 1));
     if (fragments[i] == 0)
-      empty = "there is no split " + splits[i].name + ", because there are too few groups; ";
+      empty = "there is no split " + splits[i].name + ", because there are too few specimens; ";
     off = off || std::abs(static_cast<double>(fragments[i]) / std::max(sum, 1.0) -
                           splits[i].share) >= 0.02;
   }
   if (!off) return {};
   return empty + join(names, "/") + " have " + shares_text(fragments) +
          " % of the fragments, not " + join(asked, "/") +
-         " % as requested, because each image or group goes into one split as a whole";
+         " % as requested, because each specimen goes into one split as a whole";
 }
 
 std::vector<SplitShare> make_folds(std::int64_t k) {

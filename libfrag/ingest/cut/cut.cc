@@ -511,7 +511,9 @@ class Cutter {
 
   void conclude(const Catalog& catalog) {
     describe(catalog);
-    if (!states_splits()) note(note_on_splits(catalog));
+    // Nobody has asked for the default shares, so only a missing split is worth a note.
+    if (!states_splits() && (recipe_.split != Recipe().split || catalog.splits().size() < 3))
+      note(note_on_splits(catalog));
     for (const std::string& text : notes_on_groups(catalog)) note(text);
     note(note_on_scales(catalog));
     if (catalog.anonymous() && !catalog.stripped()) {

@@ -51,7 +51,7 @@ std::string note_on_classes(const Catalog& catalog) {
   for (const auto& [key, classes] : lacking) {
     const auto& [without, groups] = key;
     parts.push_back(shortened(without, ", ") + (without.size() == 1 ? " has no " : " have no ") +
-                    shortened(classes, ", ") + " (" + count_of(groups, "group") + " for " +
+                    shortened(classes, ", ") + " (" + count_of(groups, "specimen") + " for " +
                     count_of(catalog.splits().size(), "split") + ")");
   }
   return shortened(parts, "; ") + (catalog.has_masks() && !parts.empty() ? kButInMasks : "");

@@ -164,7 +164,7 @@ void explain_unstated(SourceGroups& groups) {
                             : "") +
         "if each image is a specimen of its own, give <group (.*)>"_spelled;
   } else if (std::ranges::any_of(pairs_of(partition_of(groups.given)), is_part_of_file)) {
-    groups.origin = "the images of one file are one group";
+    groups.origin = "the images of one file are one specimen";
     groups.advice = "if they show separate specimens, give <group (.*)>"_spelled;
   } else {
     groups.origin = groups.copies.empty() ? "each image counts as independent"

@@ -98,7 +98,7 @@ class ChannelJoiner {
     if (page.data_bar > recipe_.crop.bottom) {
       throw Error(Errc::bad_input,
                   Notice("data_bar", "it has a data bar",
-                         {"cut with {}", {{"crop", "bottom=" + std::to_string(page.data_bar)}}},
+                         {"give {}", {{"crop", "bottom=" + std::to_string(page.data_bar)}}},
                          {{"rows", page.data_bar}}));
     }
   }

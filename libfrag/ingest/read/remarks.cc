@@ -19,7 +19,7 @@ Notice sentence(Remark remark, std::uint64_t count) {
               count_of(count, "image") + are +
                   "nearly black, because 16-bit samples that use few grey levels were reduced to 8 "
                   "bits",
-              {"cut with {}", {{"contrast", "stretch"}, {"bits", "16"}}}};
+              {"give {}", {{"contrast", "stretch"}, {"bits", "16"}}}};
     case Remark::clipped:
       return {"clipped",
               count_of(count, "image") + are +

@@ -61,7 +61,7 @@ TEST_CASE("a log gets plain lines of progress, if the work is long") {
 
 TEST_CASE("people get a line for each event, which cannot control their terminal") {
   CHECK(printed({.program = "frag", .output_is_data = true, .shows_details = false}, all_kinds) ==
-        "note: waiting\nepoch 1\nwarning: \\u001b[2J\\xFF\nleft out a\n.png: torn\n"
+        "waiting\nepoch 1\nwarning: \\u001b[2J\\xFF\nleft out a\n.png: torn\n"
         "frag: no images\n");
 }
 

@@ -66,7 +66,7 @@ rm images/cells/half.png images/fibres/text.jpg images/fibres/animation.gif
 # too few groups for the splits are an error
 mkdir -p pair/a pair/b
 cp images/cells/cells-000.png pair/a && cp images/fibres/fibres-000.png pair/b
-expect 3 frag cut pair d --tile 64 --split "3 folds"; says '2 groups for 3 splits'
+expect 3 frag cut pair d --tile 64 --split "3 folds"; says '2 specimens for 3 splits'
 [[ ! -e d && ! -e d.part ]] || fail "a failed split left something"
 
 mkdir -p few/a few/b && cp images/cells/* few/a && cp images/fibres/fibres-00[01].png few/b
@@ -78,7 +78,7 @@ frag pack one -o one.shards >/dev/null
 frag preview one -o one.png >/dev/null
 { printf 'P5 256 256 255\n'; head -c 65536 /dev/zero; } >pair/b/flat.pgm
 expect 3 frag cut pair d --tile 64 --min-detail 5 --split "3 folds"
-says '2 groups for 3 splits'
+says '2 specimens for 3 splits'
 says "1 image left out before, for example b/flat.pgm: none of its"; says "min_detail"
 
 expect 4 frag preview one -o nodir/x.png; says "nodir: the folder to write to does not exist"

@@ -158,11 +158,11 @@ TEST_CASE("a single split is given by its name or by zeros for the others") {
   }
 }
 
-TEST_CASE("the error for too few groups suggests a split that works") {
+TEST_CASE("the error for too few specimens suggests a split that works") {
   const std::vector<SplitItem> one = {{"x", 0, 10}}, two = {{"x", 0, 10}, {"y", 0, 10}};
   for (const char* split : {"70/15/15", "80/20", "5 folds"})
     CHECK_THROWS_WITH(choose_splits(one, parse_split(split), 1),
-                      Catch::Contains("1 group for") && Catch::Contains("--split train"));
+                      Catch::Contains("1 specimen for") && Catch::Contains("--split train"));
   CHECK_THROWS_WITH(choose_splits(two, parse_split("5 folds"), 1),
                     Catch::Contains("--split \"2 folds\""));
 }

@@ -69,7 +69,7 @@ TEST_CASE("every file in the formats folder is read or refused with a reason") {
       {"palette_color.png", "10x10x3"},
       {"retina.jpg", "1411x1411x3"},
       {"smalltif.tif", "640x480x1 16 bits 2 pages"},
-      {"truncated.jpg", "a JPEG file that cannot be read (VipsJpeg: "},
+      {"truncated.jpg", "a JPEG file that cannot be read ("},
   };
   for (const auto& entry : std::filesystem::directory_iterator(data / "formats")) {
     const std::string name = entry.path().filename().string();

@@ -268,7 +268,7 @@ TEST_CASE("a split that names alone rule out is refused before anything is decod
     test::write_text(dir / "images" / name, "no image");
   CutOptions folds = small_cut(dir);
   folds.recipe.split = "3 folds";
-  CHECK_THROWS_WITH(cut(folds), Catch::Contains("2 groups for 3 splits"));
+  CHECK_THROWS_WITH(cut(folds), Catch::Contains("2 specimens for 3 splits"));
   test::write_image_set(dir / "images", 2, 4, 120, 96);
   CHECK(cut(small_cut(dir)).skipped.size() == 2);
 }

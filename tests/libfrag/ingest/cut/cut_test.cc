@@ -97,7 +97,7 @@ TEST_CASE("fewer groups than splits are an error that leaves nothing behind") {
   test::write_image_set(dir / "images", 2, 1, 100, 100);
   CutOptions options = small_cut(dir);
   options.recipe.split = "3 folds";
-  CHECK_THROWS_WITH(cut(options), Catch::Contains("2 groups for 3 splits"));
+  CHECK_THROWS_WITH(cut(options), Catch::Contains("2 specimens for 3 splits"));
   CHECK(std::distance(std::filesystem::directory_iterator(dir.path()), {}) == 1);
 }
 
@@ -106,7 +106,7 @@ TEST_CASE("a note names the class that a split lacks") {
   test::write_image_set(dir / "images", 2, 3, 100, 100);
   std::filesystem::remove(dir / "images" / "class1" / "0.png");
   const std::vector<std::string> notes = cut(small_cut(dir)).notes;
-  const std::string wanted = " has no \"class1\" (2 groups for 3 splits)";
+  const std::string wanted = " has no \"class1\" (2 specimens for 3 splits)";
   CHECK(std::count_if(notes.begin(), notes.end(), [&wanted](const std::string& note) {
           return note.find(wanted) != std::string::npos;
         }) == 1);
@@ -130,7 +130,7 @@ TEST_CASE("if there are too few groups, the error begins with a file that is not
   options.recipe.split = "3 folds";
   CHECK_THROWS_WITH(cut(options),
                     Catch::StartsWith("class2/text.png: not an image that frag reads") &&
-                        Catch::Contains("2 groups for 3 splits"));
+                        Catch::Contains("2 specimens for 3 splits"));
 }
 
 TEST_CASE("channels follow the recipe") {

@@ -127,7 +127,7 @@ TEST_CASE("a plan reports why a split is impossible") {
   Recipe recipe = test::small_recipe();
   recipe.split = "3 folds";
   const Plan plan = plan_folder(dir.path(), recipe);
-  CHECK_THAT(plan.split_problem, Catch::Contains("2 groups for 3 splits"));
+  CHECK_THAT(plan.split_problem, Catch::Contains("2 specimens for 3 splits"));
   CHECK(plan.splits.empty());
   CHECK(plan.fragments > 0);
 }

@@ -17,7 +17,7 @@ TEST_CASE("a note on many classes names the first 20") {
     tables.sources.set_split(i, i == 0 ? "test" : "train");
   const std::vector<std::string> notes = notes_on_groups(Catalog("id", tables));
   REQUIRE(notes.size() == 1);
-  CHECK(notes[0].find(" and 1 more (1 group for 2 splits)") != std::string::npos);
+  CHECK(notes[0].find(" and 1 more (1 specimen for 2 splits)") != std::string::npos);
 }
 
 TEST_CASE("groups and classes that differ only by letter case are listed in pairs") {
@@ -119,7 +119,7 @@ TEST_CASE("a column with one value is not guessed to be the group if that preven
     CHECK_THAT(notes, Catch::Contains("only one value, so these images are one group"));
   }
   SECTION("a column named group is no guess") {
-    CHECK_THROWS_WITH(groups_after("group\n0,a,S\n1,a,S\n"), Catch::Contains("1 group for"));
+    CHECK_THROWS_WITH(groups_after("group\n0,a,S\n1,a,S\n"), Catch::Contains("1 specimen for"));
   }
 }
 
