@@ -79,6 +79,21 @@ void describe(cli::Command& command, StudyOptions& options) {
       .label("For the paper, Names and order")
       .python_type("str | Mapping[str, str]");
   command
+      .option("--object-name", options.object_name,
+              "What plots, captions and Methods call the objects, in the plural, as in nuclei")
+      .value_name("NAME")
+      .default_text("objects")
+      .for_page()
+      .label("The objects are");
+  command
+      .option("--channel-name", options.channel_names,
+              "What they call a channel, as in ch1=GFP; may be repeated")
+      .value_name("OLD=NEW")
+      .one_value_each()
+      .for_page()
+      .label("For the paper, Channels")
+      .python_type("str | Mapping[str, str]");
+  command
       .option("--report", options.report,
               "Measurement for the plot, the warnings and the Methods, as in share:pore, d50 or "
               "pore; may be repeated")

@@ -10,7 +10,7 @@ from .dataset import Path
 
 # Their option is given once for each item of a list.
 REPEATED = frozenset({
-    "above", "author", "exclude", "factor", "leave_out", "median", "name", "order",
+    "above", "author", "channel_name", "exclude", "factor", "leave_out", "median", "name", "order",
     "positive_median", "rename", "report", "separate"
 })
 
@@ -177,6 +177,8 @@ class _MeasurePredict(TypedDict, total=False):
     3)."""
     table: Path | None
     """Table with a row for each image of the folder: its files, region and pixel size."""
+    verbose: bool | None
+    """Print every note."""
 
 
 class _PredictStudy(TypedDict, total=False):
@@ -318,6 +320,8 @@ class EvaluateOptions(
 ):
     predictions: Path | None
     """Write the class and probabilities of each fragment, image or group to this table."""
+    verbose: bool | None
+    """Print all measures, and the whole verdict."""
 
 
 class ExportOptions(_EvaluateExportMeasurePredictReportStudy, total=False):
@@ -463,6 +467,8 @@ class StudyOptions(_EvaluateExportMeasurePredictReportStudy, _PredictStudy, tota
     axis: Literal["linear", "log"] | None
     """Plot conditions that are numbers on a numerical axis (one of linear, log; default: side by
     side)."""
+    channel_name: str | Mapping[str, str] | Sequence[str] | None
+    """What they call a channel, as in ch1=GFP; may be repeated."""
     columns: str | Mapping[str, str] | None
     """Titles of the columns of `table`, as in specimen=Mouse,condition=Genotype+Dose."""
     condition: str | None
@@ -488,6 +494,9 @@ class StudyOptions(_EvaluateExportMeasurePredictReportStudy, _PredictStudy, tota
     namesakes: Literal["same", "different"] | None
     """Whether specimens of one name in several results are the same (one of same, different;
     default: it asks)."""
+    object_name: str | None
+    """What plots, captions and Methods call the objects, in the plural, as in nuclei (default:
+    objects)."""
     one_scale: bool | None
     """The images state no pixel size, but all have the same, so their lengths compare."""
     order: str | Sequence[str] | None
@@ -521,6 +530,8 @@ class StudyOptions(_EvaluateExportMeasurePredictReportStudy, _PredictStudy, tota
     """Title of the report."""
     unweighted: bool | None
     """Count each whole region once, for fields that were centred on their objects."""
+    verbose: bool | None
+    """Also print the notes that the report has."""
     within: str | None
     """Pair specimens only among the levels of this factor."""
 

@@ -2,9 +2,7 @@
 #include <cstdio>
 #include <memory>
 
-#include "libfrag/base/formats/text_table.h"
 #include "libfrag/cli/force_option.h"
-#include "libfrag/cli/help.h"
 #include "libfrag/cli/trainer_commands.h"
 #include "trainer/commands/commands.h"
 #include "trainer/study/run.h"
@@ -13,19 +11,16 @@ namespace frag::trainer {
 namespace {
 
 struct StudyArguments : StudyOptions {
-  bool json = false;
+  bool json = false, verbose = false;
 };
 
 void print_study(const StudyArguments& arguments) {
   const studies::StudyOutput made = studies::run_study(arguments);
-  const std::string advice = made.json["count"]["advice"];
   const std::string text =
-      arguments.json
-          ? json_text(made.json, 2)
-          : made.summary +
-                (advice.empty() ? "" : cli::wrapped(advice, kTerminalWidth, 0, 0) + "\n\n") +
-                "Open " + (arguments.folder / "report.html").string() +
-                " for all measurements, the plots and the Methods.";
+      arguments.json ? json_text(made.json, 2)
+                     : made.summary + "Plots, Methods and all measurements: " +
+                           (arguments.folder / "report.html").string() +
+                           "\nThe tables for Excel: " + (arguments.folder / "study.xlsx").string();
   std::puts(text.c_str());
 }
 
@@ -36,6 +31,8 @@ void add_study(cli::Command& program) {
       program, "study", "fragtrain study march july -o ageing --reference cast");
   const auto given = std::make_shared<StudyArguments>();
   operations::describe(command, *given);
+  command.flag("--verbose", given->verbose, "Also print the notes that the report has");
+  command.shows_details([given] { return given->verbose; });
   command.flag("--json", given->json, "Print JSON");
   command.main_options({"--output", "--specimen", "--condition", "--factor", "--table",
                         "--reference", "--paired", "--report", "--above"});

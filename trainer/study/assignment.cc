@@ -199,7 +199,7 @@ class Assignment {
                     "nothing says which images show one specimen, so all count as one",
                     {"give " + rules()}});
     } else if (levels_ > 0) {
-      tell_note({"design_by_folders",
+      tell_fact({"design_by_folders",
                  std::string("the folder of an image is taken as its specimen") +
                      (levels_ > 1 ? ", and the folder above that as its condition"
                       : folders_of_factors_ > 0

@@ -2,6 +2,7 @@
 #include "trainer/study/design.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
 
@@ -12,6 +13,7 @@
 #include "libfrag/dataset/user_record.h"
 #include "trainer/data/input_match.h"
 #include "trainer/evaluation/verdict/findings.h"
+#include "trainer/model/predict/prediction.h"
 #include "trainer/study/assignment.h"
 #include "trainer/study/comparing.h"
 #include "trainer/study/factors.h"
@@ -73,18 +75,31 @@ void join_results(Study& study) {
                                             count_of(one.withdrawn, "image") +
                                             " through a withdrawal"});
     for (const std::string& warning : one.warnings) tell_warning(options.names[i] + ": " + warning);
-    for (const std::string& note : one.notes) tell_note(options.names[i] + ": " + note);
+    for (const std::string& note : one.notes) tell_fact(options.names[i] + ": " + note);
   }
   if (options.leave_out.empty()) options.leave_out = first.leave_out;
-  study.counted();  // refuses an unknown class
+}
+
+// The class that a person has given counts instead of the model's, which may not know it.
+void take_given_class(MeasuredImage& image, Study& study) {
+  std::vector<std::string>& classes = study.results.front().classes;
+  if (image.given.empty() || study.has_maps() || image.given == classes[image.label]) return;
+  image.label =
+      static_cast<std::uint32_t>(std::ranges::find(classes, image.given) - classes.begin());
+  if (image.label == classes.size()) classes.push_back(image.given);
+  ++study.given;
 }
 
 std::vector<StudyImage> images_of_results(Study& study) {
   std::vector<StudyImage> images;
+  study.classes_of_model = study.model().classes;
   for (std::size_t i = 0; i < study.results.size(); ++i) {
-    for (MeasuredImage& image : std::exchange(study.results[i].images, {}))
+    for (MeasuredImage& image : std::exchange(study.results[i].images, {})) {
+      take_given_class(image, study);
       images.push_back({std::move(image), i});
+    }
   }
+  study.counted();  // refuses an unknown class
   if (std::ranges::none_of(images, [](const StudyImage& one) { return one.left_out.empty(); }))
     throw Error(Errc::bad_input,
                 "these results have no measured image; see what their predictions have left out");
@@ -159,9 +174,10 @@ void drop_repeated(std::vector<StudyImage>& images) {
   std::set<std::array<std::string, 3>> seen;
   std::vector<StudyImage> kept;
   std::string repeated, namesake;
+  std::vector<const StudyImage*> strays;
   for (auto one = images.rbegin(); one != images.rend(); ++one) {
     if (one->specimen.empty()) {
-      tell_warning(one->name + " is left out, and counts for no specimen: " + one->left_out);
+      strays.push_back(&*one);
       continue;
     }
     const bool has_new_name = seen.insert({one->condition, one->specimen, one->name}).second;
@@ -175,6 +191,12 @@ void drop_repeated(std::vector<StudyImage>& images) {
     if (one->left_out.empty() && !has_new_name) namesake = one->name;
     kept.push_back(*one);
   }
+  if (!strays.empty())
+    tell_warning(strays.back()->name +
+                 (strays.size() > 1
+                      ? " and " + format_count(strays.size() - 1) + " more are left out, and count"
+                      : " is left out, and counts") +
+                 " for no specimen: " + strays.back()->left_out);
   if (!repeated.empty())
     tell_note("these images were measured again, or have a copy, and only the last one counts: " +
               one_line(repeated, 200));
@@ -210,9 +232,9 @@ void check_specimens(const Study& study) {
     scarce.resize(kNamed + 1);
   }
   if (!scarce.empty())
-    tell_warning({"few_specimens",
-                  "an interval needs three specimens, but the condition " + join(scarce, ", "),
-                  {"more images of the same specimens do not help"}});
+    tell_note({"few_specimens",
+               "an interval needs three specimens, but the condition " + join(scarce, ", "),
+               {"more images of the same specimens do not help"}});
 }
 
 void check_pairs(const Study& study) {
@@ -225,7 +247,7 @@ void check_pairs(const Study& study) {
   std::erase_if(conditions_of, [](const auto& one) { return one.second.size() < 2; });
   const std::string pairing = spelled(study.factors.size() > 1 ? "within" : "paired");
   if (!study.options.paired && !conditions_of.empty())
-    tell_note({"maybe_paired",
+    tell_fact({"maybe_paired",
                "specimens of one name, such as " + in_quotes(conditions_of.begin()->first) +
                    ", count as different ones in each condition",
                {"if they are the same, give " + pairing}});
@@ -268,25 +290,33 @@ void check_pairs(const Study& study) {
                                               : ": ") +
              one_line(join(missing, ", "), 600)});
   if (const std::vector<std::string> excluded = missing_specimens(study, true); !excluded.empty())
-    tell_note("these specimens are excluded: " + one_line(join(excluded, ", "), 600));
+    tell_fact("these specimens are excluded: " + one_line(join(excluded, ", "), 600));
 }
 
-void compare_tallies(const Study& study, std::size_t ImageTally::*count, const std::string& words) {
+// `is_many` tells from a count and its whole whether chance or the user cannot explain it.
+void compare_tallies(const Study& study, const std::function<bool(const StudyImage&)>& is_meant,
+                     bool (*is_many)(std::uint64_t, std::uint64_t), const std::string& words) {
   constexpr double kNoticeableGap = 0.1;
   std::set<double> shares;
   std::vector<std::string> parts;
+  bool has_many = false;
   for (const Condition& one : study.conditions) {
-    shares.insert(static_cast<double>(one.*count) / static_cast<double>(one.images + one.left_out));
-    parts.push_back(one.name + " " + format_count(one.*count) + " of " +
-                    format_count(one.images + one.left_out));
+    std::size_t count = 0;
+    for (const Specimen& own : one.specimens)
+      count += static_cast<std::size_t>(std::ranges::count_if(own.members, is_meant));
+    const std::size_t all = one.images + one.left_out;
+    has_many = has_many || is_many(count, all);
+    shares.insert(static_cast<double>(count) / static_cast<double>(all));
+    parts.push_back(format_count(count) + " of " + format_count(all) +
+                    (study.conditions.size() > 1 ? " in " + in_quotes(one.name) : ""));
   }
   const std::string figures = words + " (" + join(parts, ", ") + ")";
-  if (*shares.rbegin() - *shares.begin() >= kNoticeableGap) {
+  if (has_many && *shares.rbegin() - *shares.begin() >= kNoticeableGap) {
     tell_warning({"unequal_conditions", "the conditions differ in how many images are " + figures +
                                             ", which alone may cause a difference"});
   } else if (*shares.rbegin() > 0) {
-    (*shares.rbegin() > 2 * kNoticeableGap ? tell_warning
-                                           : tell_note)("some images are " + figures);
+    (has_many && *shares.rbegin() > 2 * kNoticeableGap ? tell_warning
+                                                       : tell_fact)("some images are " + figures);
   }
 }
 
@@ -368,8 +398,12 @@ Study design_study(StudyOptions options) {
   check_specimens(study);
   check_pairs(study);
   find_mixed_specimens(study);
-  compare_tallies(study, &ImageTally::unfamiliar, "unlike the training images");
-  compare_tallies(study, &ImageTally::left_out, "left out");
+  compare_tallies(
+      study, [](const StudyImage& one) { return one.left_out.empty() && one.unfamiliar > 1; },
+      is_foreign_batch, "unlike the training images");
+  compare_tallies(
+      study, [](const StudyImage& one) { return !one.left_out.empty() && !one.is_excluded; },
+      [](std::uint64_t count, std::uint64_t) { return count > 0; }, "left out");
   compare_pixel_sizes(study);
   return study;
 }

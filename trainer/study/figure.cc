@@ -3,6 +3,9 @@
 
 #include <algorithm>
 #include <functional>
+#include <limits>
+#include <map>
+#include <ranges>
 #include <set>
 
 #include "libfrag/base/text.h"
@@ -26,16 +29,19 @@ const StudyImage* typical_image(const Study& study, std::size_t c) {
   for (const Specimen& specimen : study.conditions[c].specimens) {
     for (const StudyImage& image : specimen.members) {
       std::pair own(image.unfamiliar > 1, 0.0);
-      for (std::size_t m = 0; m < study.measures.size() && !study.measures[m].is_of_regions(); ++m)
-        own.second += std::abs(image.values[m] - study.measures[m].means[c].value);
-      if (std::isnan(own.second)) own.second = 2;  // shares differ by no more
+      for (std::size_t m = 0; m < study.measures.size(); ++m) {
+        if (study.measures[m].key == study.leading_measure().key)
+          own.second += std::abs(image.values[m] - study.measures[m].means[c].value);
+      }
+      if (std::isnan(own.second)) own.second = std::numeric_limits<double>::max();
       if (image.left_out.empty() && own < least) std::tie(least, nearest) = std::pair(own, &image);
     }
   }
   return nearest;
 }
 
-// Those that are reported. The outlines of the others already show the largest of all classes.
+// Those that are reported. If these are all, the matrix needs none, because the outlines of the
+// others show it. That is the largest of the continuous classes, which have no number of regions.
 std::set<std::size_t> outlined_classes(const Study& study) {
   std::set<std::size_t> all;
   for (const StudyMeasure& one : study.measures) {
@@ -51,8 +57,14 @@ std::set<std::size_t> outlined_classes(const Study& study) {
     for (std::size_t c = 0; all.empty() && c < areas.size(); ++c) {
       if (study.has_regions_of(c)) all.insert(c);
     }
-  } else if (all.size() == areas.size() && all.size() > 1)
-    all.erase(static_cast<std::size_t>(std::ranges::max_element(areas) - areas.begin()));
+  } else if (all.size() == areas.size() && all.size() > 1) {
+    all.erase(std::ranges::max(all, {}, [&](std::size_t c) {
+      const auto counts_it = [c](const StudyMeasure& one) {
+        return one.number == c && one.size == kNumberMeasure;
+      };
+      return std::pair(std::ranges::none_of(study.measures, counts_it), areas[c]);
+    }));
+  }
   return all;
 }
 
@@ -66,6 +78,7 @@ class FigureDrawing {
       panels_.push_back({image, true});
       shapes.push_back(static_cast<double>(image->height) / static_cast<double>(image->width));
     }
+    find_channel();
     const std::int64_t count = std::ssize(panels_),
                        levels = std::ssize(study.factors.back().levels);
     const bool is_grid = study.factors.size() > 1 && levels > 1 && levels <= 6 &&
@@ -117,24 +130,58 @@ class FigureDrawing {
     bool has_outlines;
   };
 
+  bool has_one_name() const {
+    return study_.model().separated && study_.class_to_name(study_.measures.back()).empty();
+  }
+  std::string name_of_class(std::size_t c) const {
+    return has_one_name() ? study_.names.objects() : study_.model().classes[c];
+  }
+
+  // The one of the leading measure, if all panels have a picture of it.
+  void find_channel() {
+    const auto& asked = study_.leading_measure().question;
+    if (!asked) return;
+    channel_ = channel_of_column(asked->title);
+    for (const Panel& one : panels_) {
+      std::optional own = study_.results[one.image->result].channel_of(*one.image, channel_);
+      if (!own) return of_channel_.clear();
+      of_channel_.emplace(one.image, std::move(*own));
+    }
+  }
+
+  // In grey, with the same range in all panels.
+  Image picture_of_channel(const StudyImage& image) const {
+    double black = HUGE_VAL, white = -HUGE_VAL;
+    for (const ChannelPicture& one : of_channel_ | std::views::values) {
+      black = std::min(black, one.black);
+      white = std::max(white, one.white);
+    }
+    return of_channel_.at(&image).shown(black, white);
+  }
+
   std::string caption(const std::vector<std::string>& parts) const {
     const bool has_choice = std::ranges::any_of(study_.conditions, [](const Condition& one) {
       return one.unfamiliar > 0 && one.unfamiliar < one.images;
     });
     std::vector<std::string> names;
     names.reserve(outlined_.size());
-    for (const std::size_t c : outlined_) names.push_back(study_.model().classes[c]);
+    for (const std::size_t c : outlined_) names.push_back(name_of_class(c));
     std::vector<std::string> titles;
     titles.reserve(study_.factors.size());
     for (const Factor& one : study_.factors) titles.push_back(one.title);
     return (study_.conditions.size() > 1
                 ? "The panels differ in " + listed_in_words(titles) + ". Each shows the"
                 : "The panels show the") +
-           " image whose area fractions were nearest to the mean" +
+           " image whose " + study_.leading_measure().words + " was nearest to the mean" +
            (has_choice ? ", preferring those that resembled the training images" : "") +
            (is_cropped_ ? ", cropped to its centre" : "") +
-           (study_.model().separated ? ". The outlines show the objects of the class "
-                                     : ". The outlines show what was classified as ") +
+           (of_channel_.empty()
+                ? ""
+                : ". The grey values are the " + study_.names.quantity("mean_" + channel_) +
+                      ", with one display range for all panels") +
+           (!study_.model().separated ? ". The outlines show what was classified as "
+            : has_one_name()          ? ". The outlines show the "
+                                      : ". The outlines show the objects of the class ") +
            listed_in_words(names) + "." + (parts.empty() ? "" : " " + join(parts, "; ") + ".");
   }
 
@@ -146,7 +193,8 @@ class FigureDrawing {
     const Box box{(width - width_) / 2, (height - height_) / 2, width_, height_};
     is_cropped_ = is_cropped_ || box.x + box.y > 2;
     const MeasuredResult& result = study_.results[image.result];
-    Image seen = to_rgb(part_of(resize_area(result.picture_of(image), width, height), box));
+    const Image whole = of_channel_.empty() ? result.picture_of(image) : picture_of_channel(image);
+    Image seen = to_rgb(part_of(resize_area(whole, width, height), box));
     if (panel.has_outlines && result.separated) {
       const ObjectMap objects = result.objects_of(image).resized(width, height);
       const auto code_of = [&](std::size_t i) {
@@ -197,7 +245,7 @@ class FigureDrawing {
     constexpr std::int64_t kSample = 56;
     std::int64_t x = kGutter, y = top + kTextRow - kGutter;
     for (const std::size_t c : outlined_) {
-      const std::string& name = study_.model().classes[c];
+      const std::string name = name_of_class(c);
       const std::int64_t width = kSample + 3 * kGutter + Canvas::text_width(name, kFigureLetters);
       if (x > kGutter && x + width > kFigureWidth)
         std::tie(x, y) = std::pair(kGutter, y + kTextRow);
@@ -211,7 +259,9 @@ class FigureDrawing {
   const Study& study_;
   const std::set<std::size_t> outlined_ = outlined_classes(study_);
   std::vector<Panel> panels_;
-  std::int64_t columns_ = 1, width_ = 0, height_ = 0;  // the last two of a panel
+  std::string channel_;
+  std::map<const StudyImage*, ChannelPicture> of_channel_;  // empty: as the model saw them
+  std::int64_t columns_ = 1, width_ = 0, height_ = 0;       // the last two of a panel
   bool is_cropped_ = false;
 };
 

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <numeric>
+#include <set>
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/option_names.h"
@@ -168,9 +169,9 @@ void add_doubts(StudyMeasure& measure, const Study& study) {
         "some files state pixels that are not square");
   doubt(measure.is_of_regions() && measure.lacking > 0,
         "it has no value in " + count_of(measure.lacking, "specimen"));
-  doubt(measure.saturated > kNoticeableObjects,
-        "up to " + percent_text(measure.saturated) +
-            " of the objects of a condition are saturated in this channel");
+  if (measure.saturated > kNoticeableObjects && measure.clipped.empty())
+    measure.reason += "; up to " + percent_text(measure.saturated) +
+                      " of the objects of a condition are saturated, too few to change it much";
   doubt(!measure.clipped.empty(), "it is withheld where saturation decides it");
   if (!measure.is_compared) measure.reason += "; it is not compared, because the scale is unknown";
   doubt(measure.without_value > kNoticeableObjects,
@@ -183,17 +184,88 @@ void add_doubts(StudyMeasure& measure, const Study& study) {
   doubt(!recount.empty(), recount);
 }
 
-std::string list_of_measures(const Study& study,
-                             const std::function<bool(const StudyMeasure&)>& is_meant) {
-  std::map<std::size_t, std::vector<std::string>> by_class;
+using IsMeant = std::function<bool(const StudyMeasure&)>;
+
+std::string list_of_measures(const Study& study, const IsMeant& is_meant) {
+  std::map<std::string, std::vector<std::string>> by_class;
   for (const StudyMeasure& one : study.measures) {
-    if (one.is_reported && is_meant(one)) by_class[one.number].push_back(one.words);
+    if (is_meant(one)) by_class[study.class_to_name(one)].push_back(one.words);
   }
   std::vector<std::string> parts;
   parts.reserve(by_class.size());
-  for (const auto& [number, words] : by_class)
-    parts.push_back(short_name(study.model().classes[number]) + " (" + join(words, ", ") + ")");
+  for (const auto& [name, words] : by_class)
+    parts.push_back(name.empty() ? join(words, ", ")
+                                 : short_name(name) + " (" + join(words, ", ") + ")");
   return one_line(join(parts, "; "), 600);
+}
+
+// Tells what is wrong with the measures, and of each only the first such thing. It is a warning if
+// it concerns a main measure.
+class MeasureWarnings {
+ public:
+  explicit MeasureWarnings(const Study& study) : study_(study) {}
+
+  void tell(const IsMeant& is_meant, Notice notice, void (*of_main)(const Notice&) = tell_warning) {
+    std::set<const StudyMeasure*> meant;
+    for (const StudyMeasure& one : study_.measures) {
+      if (one.is_reported && is_meant(one) && told_.insert(&one).second) meant.insert(&one);
+    }
+    const bool has_main = std::ranges::any_of(meant, &StudyMeasure::is_main);
+    if (meant.empty()) return;
+    notice.statement += ": " + list_of_measures(study_, [&](const StudyMeasure& one) {
+                          return meant.contains(&one) && one.is_main == has_main;
+                        });
+    (has_main ? of_main : tell_fact)(notice);
+  }
+
+ private:
+  const Study& study_;
+  std::set<const StudyMeasure*> told_;
+};
+
+void warn_of_measures(const Study& study) {
+  MeasureWarnings warnings(study);
+  const auto graded = [](const char* verdict) {
+    return [verdict](const StudyMeasure& one) { return one.verdict == verdict; };
+  };
+  warnings.tell(
+      [](const StudyMeasure& one) { return !one.clipped.empty(); },
+      {"saturated",
+       "these figures are withheld where saturated objects decide them",
+       {"take the images with a shorter exposure, or compare the share above a threshold"}});
+  warnings.tell([](const StudyMeasure& one) { return one.is_of_regions() && one.lacking > 0; },
+                {"missing_specimens",
+                 "in some specimens, the class is continuous or has no whole region, so these "
+                 "means are those of the others"});
+  warnings.tell(
+      [&](const StudyMeasure& one) {
+        return study.mixes_fields && one.key == ObjectQuestion().key();
+      },
+      {"mixed_fields",
+       "the images differ in their measured area, so this differs for that reason too",
+       {"compare the number per area instead"}});
+  warnings.tell([](const StudyMeasure& one) { return one.without_value > kNoticeableObjects; },
+                {"missing_levels",
+                 "some objects have no ring, or their image lacks the channel, so these are of the "
+                 "others"});
+  warnings.tell(&StudyMeasure::has_heavy_weights,
+                {"heavy_weights",
+                 "a large region has a weight for others that the edge would cut, and these "
+                 "measurements depend much on such weights",
+                 {"if the fields were centred on their objects, use <unweighted>"_spelled}});
+  const bool can_count = study.has_maps() && !study.model().separated;
+  warnings.tell(graded("off"),
+                {"weak_measures",
+                 "these measurements were off by more than 10 % in the model's test",
+                 {can_count ? "label more images and train again, or correct area fractions by a "
+                              "point count"
+                            : "label more images, and train again"}});
+  warnings.tell(graded("doubtful"), {"weak_measures",
+                                     "these measurements are doubtful",
+                                     {"the report gives the reason beside each"}});
+  // That follows from labelling with strokes, or from using the masks of another program.
+  warnings.tell(graded("untested"), {"weak_measures", "these measurements are untested"},
+                tell_fact);
 }
 
 }  // namespace
@@ -202,7 +274,7 @@ void judge_measures(Study& study) {
   const MeasuredResult& model = study.model();
   Verdict verdict = model.verdict.is_null()
                         ? Verdict()
-                        : verdict_of_figures(model.verdict, model.classes, model.folder);
+                        : verdict_of_figures(model.verdict, study.classes_of_model, model.folder);
   study.is_tested = score_of(verdict).has_value();
   if (study.has_maps() && !study.is_tested) verdict = Verdict();
   verdict.classes.resize(model.classes.size());
@@ -216,57 +288,7 @@ void judge_measures(Study& study) {
                         : judge_share(one, verdict, test, study);
     add_doubts(one, study);
   }
-  for (const auto& graded : {std::pair{"off", "were off by more than 10 % in the model's test"},
-                             {"doubtful", "are doubtful, for reasons that the report gives"},
-                             {"untested", "are untested"}}) {
-    const std::string list = list_of_measures(
-        study, [&](const StudyMeasure& one) { return one.verdict == graded.first; });
-    if (!list.empty())
-      tell_warning(
-          {"weak_measures", std::string("these measurements ") + graded.second + ": " + list});
-  }
-  const auto lacks_values = [](const StudyMeasure& one) {
-    return one.is_of_regions() && one.lacking > 0;
-  };
-  if (const std::string list = list_of_measures(study, lacks_values); !list.empty())
-    tell_warning({"missing_specimens",
-                  "in some specimens, the class is continuous or has no whole region, so these "
-                  "means are those of the others: " +
-                      list});
-  const auto is_count = [](const StudyMeasure& one) { return one.key == ObjectQuestion().key(); };
-  if (study.mixes_fields && !list_of_measures(study, is_count).empty())
-    tell_warning(
-        {"mixed_fields",
-         "the images differ in their measured area, so their counts differ for that reason too",
-         {"compare the number per area instead"}});
-  const auto is_clipped = [](const StudyMeasure& one) { return !one.clipped.empty(); };
-  if (const std::string list = list_of_measures(study, is_clipped); !list.empty())
-    tell_warning(
-        {"saturated",
-         "these figures are withheld where saturated objects decide them: " + list,
-         {"take the images with a shorter exposure, or compare the share above a threshold"}});
-  const auto is_saturated = [](const StudyMeasure& one) {
-    return one.saturated > kNoticeableObjects && one.clipped.empty();
-  };
-  if (const std::string list = list_of_measures(study, is_saturated); !list.empty())
-    tell_warning({"saturated",
-                  "some objects are saturated, so these levels may be too low: " + list,
-                  {"take the images with a shorter exposure"}});
-  const auto lacks_objects = [](const StudyMeasure& one) {
-    return one.without_value > kNoticeableObjects;
-  };
-  if (const std::string list = list_of_measures(study, lacks_objects); !list.empty())
-    tell_warning({"missing_levels",
-                  "some objects have no ring, or their image lacks the channel, so these are of "
-                  "the others: " +
-                      list});
-  if (const std::string list = list_of_measures(study, &StudyMeasure::has_heavy_weights);
-      !list.empty())
-    tell_warning({"heavy_weights",
-                  "a large region has a weight for others that the edge would cut, and these "
-                  "measurements depend much on such weights: " +
-                      list,
-                  {"if the fields were centred on their objects, use <unweighted>"_spelled}});
+  warn_of_measures(study);
 }
 
 }  // namespace frag::trainer::studies

@@ -67,6 +67,7 @@ class StudyMeasuring {
 
   void run() {
     choose_length();
+    study_.names = ObjectNames(study_.options, columns_);
     list_measures();
     write_header();
     std::set<double> fields;
@@ -105,6 +106,7 @@ class StudyMeasuring {
     study_.mixes_fields = !fields.empty() && *fields.rbegin() > kOtherField * *fields.begin();
     drop_empty_measures();
     choose_reported();
+    choose_main();
     for (Condition& condition : study_.conditions) collect(condition);
   }
 
@@ -153,6 +155,33 @@ class StudyMeasuring {
     }
   }
 
+  // Without a choice, the usual sizes and shapes are only for those who read the report.
+  void choose_main() {
+    const bool has_questions = std::ranges::any_of(study_.measures, [](const StudyMeasure& one) {
+      return one.question && one.question->has_column();
+    });
+    for (StudyMeasure& one : study_.measures) {
+      const bool is_usual =
+          !one.size ? one.question || !(study_.model().separated || has_questions)
+                    : one.size == kMedianMeasure && study_.model().separated && !has_questions;
+      one.is_main = one.is_reported && (is_usual || !study_.options.report.empty());
+    }
+    if (std::ranges::none_of(study_.measures, &StudyMeasure::is_main)) {
+      for (StudyMeasure& one : study_.measures) one.is_main = one.is_reported = true;
+    }
+    const auto lacks_scale = [](const StudyMeasure& one) { return !one.is_compared; };
+    if (std::ranges::none_of(study_.measures, lacks_scale)) return;
+    const bool matters = study_.conditions.size() > 1 &&
+                         std::ranges::any_of(study_.measures, [&](const StudyMeasure& one) {
+                           return one.is_main && lacks_scale(one);
+                         });
+    (matters ? tell_note : tell_fact)(
+        {"no_pixel_size",
+         "the images have no pixel size, so lengths are in pixels, and are not compared between "
+         "conditions",
+         {"if all have one magnification, give {}", {{"one-scale"}}}});
+  }
+
   void choose_length() {
     const std::vector<double> sizes = study_.pixel_sizes(&StudyImage::finest_detail);
     const auto oblong = std::ranges::find_if(images_, [](const StudyImage* one) {
@@ -172,11 +201,6 @@ class StudyMeasuring {
                              {"unweighted", study_.options.unweighted}},
                             "no regions are measured");
     study_.length = sizes.back() > 0 ? "um" : "px";
-    if (sizes.back() <= 0 && !study_.options.one_scale)
-      tell_note({"no_pixel_size",
-                 "the images have no pixel size, so lengths are in pixels, and are not compared "
-                 "between conditions",
-                 {"if all have one magnification, give {}", {{"one-scale"}}}});
     study_.least_diameter = study_.options.min_diameter > 0 ? study_.options.min_diameter
                             : study_.model().separated      ? 0
                                                        : equivalent_diameter(kLeastRegionArea) *
@@ -246,7 +270,8 @@ class StudyMeasuring {
       const std::string per_area = study_.length == "um" ? "per_mm2" : "per_megapixel";
       add({key, words, 0, dimension == 0 ? "" : dimension == 1 ? study_.length : per_area, m});
     }
-    for (const ObjectQuestion& one : questions()) add({one.key(), one.words(), 0, "", {}, one});
+    for (const ObjectQuestion& one : questions())
+      add({one.key(), one.words(study_.names), 0, "", {}, one});
     for (StudyMeasure& one : study_.measures) {
       const bool has_pixels =
           one.question ? one.question->title.contains("_px") && !one.question->is_of_levels()
@@ -344,7 +369,7 @@ class StudyMeasuring {
           !std::ranges::all_of(rows, [m](auto* row) { return std::isnan(row->begin()[m]); }))
         continue;
       if (measure->size == kNumberMeasure && study_.options.report.empty())
-        tell_note("the class " + in_quotes(study_.model().classes[measure->number]) +
+        tell_fact("the class " + in_quotes(study_.model().classes[measure->number]) +
                   " is mostly continuous, or too large for these images, so it has no number and "
                   "no diameters");
       if (measure->question)

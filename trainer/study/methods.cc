@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/text.h"
 #include "libfrag/operations/recipe_options.h"
 #include "trainer/study/comparing.h"
@@ -95,7 +96,7 @@ class StudyMethods {
     }
     say((study_.model().separated.by == Separated::By::masks
              ? "There were masks for "
-             : "The classifier of " + listed_in_words(study_.model().classes) +
+             : "The classifier of " + listed_in_words(study_.classes_of_model) +
                    " was applied to ") +
         listed_in_words(parts) + ", and the study was evaluated with libfrag " FRAG_VERSION ".");
     const auto was = [&](std::size_t count) {
@@ -103,6 +104,9 @@ class StudyMethods {
     };
     if (all.unfamiliar > 0)
       say("Of these, " + was(all.unfamiliar) + " marked as out of distribution, and included.");
+    if (study_.given > 0)
+      say("For " + count_of(study_.given, unit) +
+          ", the class that a person had given replaced the predicted one.");
     if (all.left_out > 0) say("A further " + was(all.left_out) + " left out.");
     describe_overviews();
     std::size_t withdrawn = 0;
@@ -173,8 +177,9 @@ class StudyMethods {
 
   void describe_shares() {
     if (reports(kShareOfImages))
-      say("For each specimen, the share of each predicted class among its " + study_.model().unit +
-          "s was computed, without a correction for mistakes.");
+      say("For each specimen, the share of each class among its " + study_.model().unit +
+          "s was computed, without a " + (study_.given > 0 ? "further " : "") +
+          "correction for mistakes.");
     if (reports(kShareOfArea))
       say("The area fraction of a class in a specimen is its area in all images of that specimen, "
           "divided by their measured area.");
@@ -204,14 +209,24 @@ class StudyMethods {
   }
 
   void describe_questions() {
-    std::set<std::string> of_levels, of_shapes;
+    const ObjectNames& names = study_.names;
+    std::set<std::string> of_levels, of_shapes, rules, columns;
     for (const StudyMeasure* one : measures_) {
       if (!one->question || !one->question->has_column()) continue;
-      (one->question->is_of_levels() ? of_levels : of_shapes).insert("the " + one->words);
+      const ObjectQuestion& asked = *one->question;
+      (asked.is_of_levels() ? of_levels : of_shapes).insert("the " + one->words);
+      for (const ObjectQuestion* own : {&asked, asked.among.get()}) {
+        if (own != nullptr) columns.insert(own->title);
+        if (own != nullptr && own->says_positive)
+          rules.insert("The " + own->selection(names) + " were those whose " +
+                       names.quantity(own->title) + " was above " +
+                       shortest_text(static_cast<float>(own->threshold)) + ".");
+      }
     }
     if (!of_shapes.empty())
       say("These regions gave " + listed_in_words({of_shapes.begin(), of_shapes.end()}) +
           " of each specimen.");
+    for (const std::string& rule : rules) say(rule);
     if (std::ranges::any_of(measures_, [](const StudyMeasure* one) {
           return one->question && one->question->kind == ObjectQuestion::Kind::above;
         }))
@@ -222,21 +237,21 @@ class StudyMethods {
       say("The share of a class is its number of objects in a specimen, divided by that of all "
           "classes.");
     if (of_levels.empty()) return;
-    const auto is_density = [](const std::string& words) {
-      return std::ranges::any_of(
-          kStainNames, [&](const char* stain) { return words.contains(std::string("_") + stain); });
-    };
-    if (std::ranges::any_of(of_levels, is_density))
+    if (std::ranges::any_of(columns, is_stain, channel_of_column))
       say("The optical densities of haematoxylin, eosin and DAB were separated by colour "
           "deconvolution "
           "(Ruifrok and Johnston 2001).",
           "Ruifrok AC, Johnston DA (2001). Quantification of histochemical staining by color "
           "deconvolution. Analytical and Quantitative Cytology and Histology 23, 291-299.");
-    say("The raw levels of each channel were averaged within each region (mean), and in a ring "
-        "of " +
-        std::to_string(json_get_or(study_.model().options, "ring", kUsualRing, "the options")) +
-        " pixels that began 1 pixel outside it and left out its neighbours (ring); the ratio is "
-        "mean / ring, and no background was subtracted.");
+    say("Intensities are means of the raw pixel values within each region, and no background was "
+        "subtracted.");
+    if (std::ranges::any_of(columns, [](const std::string& one) {
+          return one.starts_with("ring_") || one.starts_with("ratio_");
+        }))
+      say("The surrounding intensity is the mean in a ring of " +
+          std::to_string(json_get_or(study_.model().options, "ring", kUsualRing, "the options")) +
+          " pixels that began 1 pixel outside the region and left out its neighbours, and the "
+          "relative intensity is that of the region divided by it.");
     say("For each specimen, " + listed_in_words({of_levels.begin(), of_levels.end()}) +
         (of_levels.size() > 1 ? " were" : " was") +
         " taken over its regions, including those at the edge.");

@@ -40,15 +40,29 @@ std::string ObjectQuestion::key() const {
          title;
 }
 
-std::string ObjectQuestion::words() const {
-  if (!has_column()) return kind == Kind::count ? "count per image" : "share of objects";
-  if (kind == Kind::h_score) return "H-score of " + title;
-  if (among)
-    return "median of " + title + " among those with " + among->title + " above " +
-           shortest_text(static_cast<float>(among->threshold));
-  return kind == Kind::median ? "median of " + title
-                              : "share of objects with " + title + " above " +
-                                    shortest_text(static_cast<float>(threshold));
+std::string ObjectQuestion::selection(const ObjectNames& names) const {
+  if (says_positive)
+    return names.channel(channel_of_column(title)) + "-positive " + names.objects();
+  const std::string unit = ObjectNames::unit(title);
+  return names.objects() + " with " + names.quantity(title) + " above " +
+         shortest_text(static_cast<float>(threshold)) + (unit.empty() ? "" : " " + unit);
+}
+
+std::string ObjectQuestion::words(const ObjectNames& names) const {
+  if (kind == Kind::count) return "number of " + names.objects() + " per image";
+  if (kind == Kind::share) return "share of " + names.objects();
+  if (kind == Kind::above) return "share of " + selection(names);
+  if (kind == Kind::h_score) return "H-score of " + names.quantity(title);
+  return "median " + names.quantity(title) + " of " +
+         (among ? among->selection(names) : names.objects());
+}
+
+std::string ObjectQuestion::heading(const ObjectNames& names) const {
+  if (says_positive) return selection(names) + " (%)";
+  std::string text = words(names);
+  text[0] = static_cast<char>(std::toupper(text[0]));
+  const std::string unit = is_share() ? "%" : kind == Kind::median ? ObjectNames::unit(title) : "";
+  return unit.empty() ? text : text + " (" + unit + ")";
 }
 
 std::vector<ObjectQuestion> questions_about(const ObjectColumns& columns,
@@ -73,8 +87,15 @@ std::vector<ObjectQuestion> questions_about(const ObjectColumns& columns,
     add({ObjectQuestion::Kind::above, column_named(columns, title, "above"), title, *number});
   }
   std::map<std::size_t, std::vector<double>> by_column;
-  for (const ObjectQuestion& one : all) {
-    if (one.kind == ObjectQuestion::Kind::above) by_column[one.column].push_back(one.threshold);
+  for (ObjectQuestion& one : all) {
+    if (one.kind != ObjectQuestion::Kind::above) continue;
+    by_column[one.column].push_back(one.threshold);
+    const auto is_rival = [&](const ObjectQuestion& other) {
+      return other.kind == one.kind &&
+             channel_of_column(other.title) == channel_of_column(one.title);
+    };
+    one.says_positive = one.is_of_levels() && !one.title.starts_with("saturated_") &&
+                        std::ranges::count_if(all, is_rival) == 1;
   }
   for (const auto& [column, grades] : by_column) {
     if (grades.size() == 3)

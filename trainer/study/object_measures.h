@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "trainer/model/objects/object_table.h"
+#include "trainer/study/object_names.h"
 
 namespace frag::trainer::studies {
 
@@ -22,12 +23,18 @@ struct ObjectQuestion {
   double threshold = 0;
   std::shared_ptr<const ObjectQuestion> among{};  // only the objects above its threshold count
   std::vector<double> grades{};                   // the three thresholds of an H-score
+  bool says_positive = false;  // it is the only threshold on the levels of its channel
 
   bool has_column() const { return kind != Kind::count && kind != Kind::share; }
   bool is_share() const { return kind == Kind::share || kind == Kind::above; }
   bool is_of_levels() const { return column >= ObjectColumns::kOfShape; }
   std::string key() const;
-  std::string words() const;
+  // The objects above its threshold, as "GFP-positive nuclei" or "nuclei with area above 9 µm²".
+  std::string selection(const ObjectNames& names) const;
+  // As part of a sentence.
+  std::string words(const ObjectNames& names) const;
+  // For an axis or a table, with the unit.
+  std::string heading(const ObjectNames& names) const;
 };
 
 // `medians` are columns, and `thresholds` are as "ratio_ch1=1.3". The medians `of_positive` objects

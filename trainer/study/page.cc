@@ -36,12 +36,12 @@ std::string section_of_kind(const Study& study, const MeasureKind& kind, const s
     std::vector<std::string> titles = rows.front();
     for (std::size_t i = 1; i < titles.size(); ++i) titles[i].insert(0, "#");
     rows.erase(rows.begin());
+    const std::string name = study.class_to_name(one);
     for (std::vector<std::string>& row : rows) {
       for (std::string& cell : row) cell = html_text(cell);
     }
-    html +=
-        html_table(study.model().classes[one.number] + ": " + one.verdict + " (" + one.reason + ")",
-                   titles, rows);
+    html += html_table((name.empty() ? "" : name + ": ") + one.verdict + " (" + one.reason + ")",
+                       titles, rows);
   }
   return html;
 }
@@ -71,19 +71,22 @@ std::string section_of_specimens(const Study& study, const MeasureKind& kind) {
 std::string page_of_study(const Study& study, const std::vector<Figure>& plots,
                           const StudyFigure& figure, const Transcript& told) {
   const std::vector<MeasureKind> kinds = kinds_of_measures(study);
-  const bool has_one_plot = !study.options.report.empty();
+  const std::size_t skipped = plots.size() - kinds.size();  // the one with all chosen measures
   const auto section = [&](std::size_t i) {
-    return section_of_kind(study, kinds[i], has_one_plot ? "" : html_of_plot(plots[i]));
+    return section_of_kind(study, kinds[i], html_of_plot(plots[skipped + i]));
   };
-  std::string body = list_of_remarks("Warnings", told.texts(Event::Kind::warning)) +
-                     (has_one_plot ? html_of_plot(plots[0]) : "") + section(0);
+  const auto leads = [&](const MeasureKind& kind) {
+    return study.measures[kind.front()].key == study.leading_measure().key;
+  };
+  const auto first = static_cast<std::size_t>(std::ranges::find_if(kinds, leads) - kinds.begin());
+  std::string body = list_of_remarks("Warnings", told.texts(Event::Kind::warning)) + section(first);
   if (study.has_maps()) {
     body += "<p>" + html_text(advice_on_points(study)) + "</p>\n<h2>Images</h2>\n<figure>" +
             html_zoomable(figure.image, figure.caption) + "<figcaption>" +
             html_text(figure.caption + " " + figure.sources) + "</figcaption></figure>\n";
   }
-  body += section_of_specimens(study, kinds[0]);
-  for (std::size_t i = 1; i < kinds.size(); ++i) body += section(i);
+  body += section_of_specimens(study, kinds[first]);
+  for (std::size_t i = 0; i < kinds.size(); ++i) body += i == first ? "" : section(i);
   body += list_of_remarks("Notes", told.texts(Event::Kind::note)) + "<h2>Methods</h2>\n";
   const std::vector<std::string> methods = methods_of_study(study);
   for (std::size_t i = 0; i < methods.size(); ++i)

@@ -92,8 +92,9 @@ class StudyPlot {
       const std::size_t row = i / across;
       left_ = width * static_cast<double>(i % across) + kAxisLeft;
       bottom_ = top + kPanelHeight * static_cast<double>(row) + kAxisTop + kAxisHeight;
-      titles.push_back(title_of_measure(study_, measure) + " for " +
-                       study_.model().classes[measure.number]);
+      const std::string of_class = study_.class_to_name(measure);
+      titles.push_back(title_of_measure(study_, measure) +
+                       (of_class.empty() ? "" : " for " + of_class));
       if (panels.size() > 1) {
         drawing_.letter(left_ - kAxisLeft + 8, bottom_ - kAxisHeight - 14, letter_of_panel(i));
         titles.back().insert(0, "(" + letter_of_panel(i) + ") ");
@@ -186,10 +187,21 @@ class StudyPlot {
                                                                   (room > 5 ? 1 : 0))));
     }
     line(left_, bottom_, left_, bottom_ - kAxisHeight);
-    drawing_.text(left_ - (step >= 1e3 ? 68 : 48), bottom_ - kAxisHeight / 2, "middle",
-                  elided(title_of_measure(study_, measure), 44), -90);
+    draw_title(title_of_measure(study_, measure), left_ - (step >= 1e3 ? 56 : 44));
     drawing_.text(left_ + axis_.width / 2, bottom_ - kAxisHeight - 14, "middle",
-                  elided(study_.model().classes[measure.number], kLongestLabel));
+                  elided(study_.class_to_name(measure), kLongestLabel));
+  }
+
+  // Along the vertical axis, and in two lines if it is longer than that.
+  void draw_title(const std::string& title, double x) {
+    constexpr std::size_t kLongestLine = 40;
+    const auto draw = [&](const std::string& text, double at) {
+      drawing_.text(at, bottom_ - kAxisHeight / 2, "middle", elided(text, kLongestLine), -90);
+    };
+    const std::size_t gap = title.find(' ', title.size() / 2 - 4);
+    if (text_width(title) <= kLongestLabel || gap == std::string::npos) return draw(title, x);
+    draw(title.substr(0, gap), x - 15);
+    draw(title.substr(gap + 1), x);
   }
 
   // On a numeric axis, a label that would cover its neighbour is left out.
@@ -304,24 +316,24 @@ class StudyPlot {
 
 }  // namespace
 
+std::string file_of_plot(const Study& study, const MeasureKind& kind) {
+  const std::vector<MeasureKind> kinds = kinds_of_measures(study);
+  if (kind == kinds.front() && (study.options.report.empty() || kinds.size() == 1))
+    return "plot.svg";
+  std::string key = study.measures[kind.front()].key;  // it may have the name of a channel
+  std::ranges::replace_if(
+      key, [](char one) { return std::string_view("/\\:*?\"<>| ").contains(one); }, '_');
+  return "plot-" + key + ".svg";
+}
+
 std::vector<Figure> plots_of_study(const Study& study) {
   std::vector<Figure> plots;
   MeasureKind chosen;
   for (const MeasureKind& kind : kinds_of_measures(study)) {
     chosen.insert(chosen.end(), kind.begin(), kind.end());
-    std::string key = study.measures[kind.front()].key;  // it may have the name of a channel
-    std::ranges::replace_if(
-        key,
-        [](char one) {
-          return std::string_view("/\\:*?\"<>| ").find(one) != std::string_view::npos;
-        },
-        '_');
-    const bool has_all = study.options.report.empty();
-    const std::string name = has_all && plots.empty() ? "plot.svg" : "plot-" + key + ".svg";
-    if (has_all || study.measures[kind.front()].question)
-      plots.push_back(StudyPlot(study).draw(name, kind));
+    plots.push_back(StudyPlot(study).draw(file_of_plot(study, kind), kind));
   }
-  if (!study.options.report.empty() || plots.empty())
+  if (plots.empty() || plots.front().name != "plot.svg")
     plots.insert(plots.begin(), StudyPlot(study).draw("plot.svg", chosen));
   return plots;
 }

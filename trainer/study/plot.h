@@ -7,11 +7,14 @@
 
 #include "trainer/report/figures.h"
 #include "trainer/study/study.h"
+#include "trainer/study/wording.h"
 
 namespace frag::trainer::studies {
 
-// One for each kind of measure, or one for all that the user has chosen. A panel per measure has a
-// point per specimen, and the mean of each condition with its interval.
+// One for each kind of measure. If the user has chosen several kinds, one with all of them comes
+// first. A panel per measure has a point per specimen, and the mean of each condition with its
+// interval.
 std::vector<Figure> plots_of_study(const Study& study);
+std::string file_of_plot(const Study& study, const MeasureKind& kind);
 
 }  // namespace frag::trainer::studies

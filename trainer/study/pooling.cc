@@ -240,7 +240,7 @@ void name_training_images(const std::vector<StudyImage>& images) {
     if (one.left_out.empty() && one.is_trained_on) names.push_back(one.name);
   }
   if (!names.empty())
-    tell_note(
+    tell_fact(
         {"trained_image",
          "the model has learned from these images, so it errs less on them than on the others: " +
              one_line(join(names, ", "), 600)});

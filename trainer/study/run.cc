@@ -59,6 +59,11 @@ Json write_study(const Study& study, const Transcript& told, EvaluationFiles& ev
   };
   for (const Figure& plot : plots) write_picture(plot.name, plot.file(), plot.caption);
   if (!figure.image.empty()) write_picture(kStudyFigure, encode_png(figure.image), figure.caption);
+  for (const MeasureKind& kind : kinds_of_measures(study)) {
+    for (Json& one : captions) {
+      if (one["file"] == file_of_plot(study, kind)) one["measure"] = study.measures[kind[0]].key;
+    }
+  }
   write("captions.txt", legends);
   const std::string methods = join(methods_of_study(study), "\n\n");
   write("methods.txt", methods + "\n");
@@ -72,6 +77,7 @@ Json write_study(const Study& study, const Transcript& told, EvaluationFiles& ev
                  {"next", count.next},
                  {"advice", advice_on_points(study)}}},
                {"factors", factors_of_study(study)},
+               {"leading", study.leading_measure().key},
                {"methods", methods},
                {"captions", captions},
                {"files", files}});
@@ -112,7 +118,8 @@ StudyOutput run_study(const StudyOptions& options) {
   compare_conditions(study);
   judge_measures(study);
   if (regions) regions->close();
-  return {summary_of_study(study), write_study(study, told, evaluation, path_of_regions, lines)};
+  return {summary_of_study(study, told),
+          write_study(study, told, evaluation, path_of_regions, lines)};
 }
 
 }  // namespace frag::trainer::studies

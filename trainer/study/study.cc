@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <set>
 
+#include "libfrag/base/events.h"
+
 namespace frag::trainer::studies {
 
 bool Factor::is_numeric() const {
@@ -72,6 +74,29 @@ std::vector<std::string> Study::identities(const Condition& condition) const {
 std::size_t Study::across() const {
   const std::size_t usual = within.value_or(factors.size() - 1);
   return options.axis.empty() || factors[usual].is_numeric() ? usual : factors.size() - 1 - usual;
+}
+
+std::string Study::class_to_name(const StudyMeasure& measure) const {
+  const std::string& name = model().classes[measure.number];
+  const auto is_of_other = [&](const StudyMeasure& one) {
+    return one.is_of_regions() && one.number != measure.number;
+  };
+  const bool is_needless = measure.is_of_regions() && std::ranges::none_of(measures, is_of_other) &&
+                           (name == "object" || !options.object_name.empty());
+  return is_needless ? "" : name;
+}
+
+const StudyMeasure& Study::leading_measure() const {
+  return *std::ranges::max_element(measures, {}, [](const StudyMeasure& one) {
+    const auto& asked = one.question;
+    const bool has_column = asked && asked->has_column();
+    return std::tuple(one.is_main, has_column && asked->kind == ObjectQuestion::Kind::above,
+                      has_column);
+  });
+}
+
+void tell_fact(const Notice& notice) {
+  tell({.text = notice.text(), .is_detail = true, .notice = notice});
 }
 
 }  // namespace frag::trainer::studies

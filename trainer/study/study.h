@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "frag/notice.h"
 #include "libfrag/operations/study_options.h"
 #include "trainer/evaluation/metrics/region_sizes.h"
 #include "trainer/evaluation/point_count/point_count.h"
@@ -120,7 +121,8 @@ struct StudyMeasure {
   bool is_compared = true;                     // false for lengths in pixels of unknown size
   std::set<std::size_t> clipped{};             // conditions in which saturation decides it
   std::size_t lacking = 0;                     // measured specimens without a value
-  bool is_reported = true;                     // in plots, warnings and Methods
+  bool is_reported = true;                     // in plots and Methods
+  bool is_main = true;                         // also in the terminal, and worth a warning
   std::vector<StudyEstimate> means{};          // by condition
   std::vector<StudyDifference> differences{};  // by comparison
   std::string verdict = "untested";            // as SizeVerdict::grade(), or "corrected"
@@ -149,8 +151,11 @@ struct Study {
   std::string length{};       // the unit, "um" or "px"; empty if no regions are measured
   double least_diameter = 0;  // of a region
   StudyCount count{};
-  bool is_of_plates = false;            // a plate map names its specimens
-  bool has_oblong_pixels = false;       // in any image that counts
+  ObjectNames names{};
+  std::vector<std::string> classes_of_model{};  // without those that only a person has given
+  std::size_t given = 0;                        // images whose class a person has changed
+  bool is_of_plates = false;                    // a plate map names its specimens
+  bool has_oblong_pixels = false;               // in any image that counts
   bool mixes_fields = false;            // the measured areas of these differ by over a tenth
   bool is_tested = false;               // its model, on held-out labels of two classes or more
   std::optional<std::size_t> within{};  // the only factor whose levels share their specimens
@@ -176,6 +181,13 @@ struct Study {
   std::vector<std::string> identities(const Condition& condition) const;
   // The number of the factor along the horizontal axis of a plot.
   std::size_t across() const;
+  // The name of its class; empty if the name of the objects says all.
+  std::string class_to_name(const StudyMeasure& measure) const;
+  // The measure that a reader looks at first.
+  const StudyMeasure& leading_measure() const;
 };
+
+// A note for the report, which a terminal shows only on request.
+void tell_fact(const Notice& notice);
 
 }  // namespace frag::trainer::studies

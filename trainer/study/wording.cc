@@ -2,11 +2,13 @@
 #include "trainer/study/wording.h"
 
 #include <algorithm>
+#include <ranges>
 
 #include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
+#include "libfrag/cli/help.h"
 
 namespace frag::trainer::studies {
 
@@ -24,9 +26,9 @@ int decimals_for(double value) {
 std::string title_of_measure(const Study& study, const StudyMeasure& measure) {
   const std::vector<std::string>& left_out = study.options.leave_out;
   const bool is_of_whole = !measure.size || measure.size == kNumberMeasure;
+  if (measure.question) return measure.question->heading(study.names);
   std::string title = measure.words;
   title[0] = static_cast<char>(std::toupper(title[0]));
-  if (measure.question) return title + (measure.is_share() ? " (%)" : "");
   if (measure.size == kNumberMeasure)
     title = measure.unit == "per_mm2" ? "Number per mm\u00b2" : "Number per megapixel";
   if (is_of_whole && !left_out.empty()) {
@@ -146,26 +148,65 @@ std::string advice_on_points(const Study& study) {
   return text + " The variation among specimens adds to that, and only more specimens reduce it.";
 }
 
-std::string summary_of_study(const Study& study) {
-  std::string text;
-  for (const MeasureKind& kind : kinds_of_measures(study)) {
-    const StudyMeasure& first = study.measures[kind.front()];
-    if (study.options.report.empty() && first.size && first.size != kNumberMeasure &&
-        first.size != kMedianMeasure)
-      continue;
-    std::vector<std::string> titles = rows_of_measure(study, first).front();
-    titles[0] = printable(title_of_measure(study, first));
-    TextTable table(titles);
-    for (const std::size_t m : kind) {
-      const StudyMeasure& one = study.measures[m];
-      std::vector<std::vector<std::string>> rows = rows_of_measure(study, one);
-      for (std::vector<std::string>& row : rows) row[0] = "  " + printable(row[0]);
-      rows[0].assign(titles.size(), "");
-      rows[0][0] = printable(study.model().classes[one.number]) + " (" + one.verdict + ")";
-      for (std::vector<std::string>& row : rows) table.add(std::move(row));
-    }
-    text += table.text() + "\n";
+// A column for each class. The rows below the specimens have the mean and its interval.
+static std::string table_of_specimens(const Study& study, const MeasureKind& kind) {
+  const Condition& only = study.conditions.front();
+  std::vector<std::vector<std::string>> rows{
+      {printable(title_of_measure(study, study.measures[kind[0]]))}};
+  for (const Specimen& one : only.specimens) rows.push_back({"  " + printable(one.name)});
+  rows.insert(rows.end(), {{"mean"}, {"95 % interval"}});
+  for (const std::size_t m : kind) {
+    const StudyMeasure& one = study.measures[m];
+    const int decimals = decimals_of_measure(study, one);
+    auto row = rows.begin();
+    row++->push_back(printable(study.class_to_name(one)) + " (" + one.verdict + ")");
+    for (const double value : only.values[m].values)
+      row++->push_back(with_decimals(shown_factor(one) * value, decimals));
+    const std::vector<std::string> mean = rows_of_measure(study, one)[1];
+    row[0].push_back(mean[1]);
+    row[1].push_back(mean[2]);
   }
+  TextTable table(rows.front());
+  for (auto& row : rows | std::views::drop(1)) table.add(std::move(row));
+  return table.text();
+}
+
+static std::string table_of_conditions(const Study& study, const MeasureKind& kind) {
+  const StudyMeasure& first = study.measures[kind.front()];
+  std::vector<std::string> titles = rows_of_measure(study, first).front();
+  titles[0] = "";
+  TextTable table(titles);
+  for (const std::size_t m : kind) {
+    const StudyMeasure& one = study.measures[m];
+    std::vector<std::vector<std::string>> rows = rows_of_measure(study, one);
+    for (std::vector<std::string>& row : rows) row[0] = "  " + printable(row[0]);
+    rows[0].assign(titles.size(), "");
+    rows[0][0] = printable(study.class_to_name(one)) + " (" + one.verdict + ")";
+    for (auto& row : rows | std::views::drop(study.class_to_name(one).empty() ? 1 : 0))
+      table.add(std::move(row));
+  }
+  return printable(title_of_measure(study, first)) +
+         (study.class_to_name(first).empty() ? ", " + first.verdict : "") + "\n" + table.text();
+}
+
+std::string summary_of_study(const Study& study, const Transcript& told) {
+  std::size_t images = 0;
+  for (const Condition& one : study.conditions) images += one.images;
+  std::string design = count_of(images, "image") + " of " +
+                       count_of(study.measured_specimens(), "specimen") + " in " +
+                       count_of(study.conditions.size(), "condition");
+  for (const Event& one : told.events()) {
+    if (one.notice.kind == "design_by_folders") design += "; " + one.notice.statement;
+    if (one.notice.kind == "maybe_paired") design += "; " + one.text;
+  }
+  std::string text = cli::wrapped(printable(design) + ".", kTerminalWidth, 0, 0) + "\n\n";
+  for (const MeasureKind& kind : kinds_of_measures(study)) {
+    if (!study.measures[kind.front()].is_main) continue;
+    text += (study.conditions.size() == 1 ? table_of_specimens : table_of_conditions)(study, kind);
+    text += "\n";
+  }
+  if (study.count.drawn > 0)
+    text += cli::wrapped(advice_on_points(study), kTerminalWidth, 0, 0) + "\n";
   return text;
 }
 

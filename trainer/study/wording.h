@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/base/events.h"
 #include "trainer/study/study.h"
 
 namespace frag::trainer::studies {
@@ -39,7 +40,7 @@ std::vector<std::vector<std::string>> rows_of_measure(const Study& study,
 
 // Empty without maps, and for a study of objects without points.
 std::string advice_on_points(const Study& study);
-// For the terminal.
-std::string summary_of_study(const Study& study);
+// For the terminal: how the specimens were found, and a table for each main measure.
+std::string summary_of_study(const Study& study, const Transcript& told);
 
 }  // namespace frag::trainer::studies

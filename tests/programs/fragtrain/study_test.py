@@ -110,7 +110,7 @@ def check_figures(mapped):
     assert Path("study/plot.svg").read_text().count("<circle") == 12
     alone = json.loads(run("study march -o study --json"))
     assert {row["low"] for row in alone["conditions"] + alone["differences"]} == {None}
-    assert any("three specimens" in one for one in alone["warnings"])
+    assert any("three specimens" in one for one in alone["notes"])
 
 
 def check_designs():

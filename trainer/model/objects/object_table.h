@@ -50,6 +50,7 @@ class ObjectColumns {
   bool mixes_bits() const { return bits_.size() > 1; }
 
   const std::vector<std::string>& titles() const { return titles_; }
+  const std::vector<std::string>& channels() const { return channels_; }
   // The column that says whether the levels of this one are saturated; it is one of levels.
   std::size_t saturation_of(std::size_t column) const;
   // NaN where the table has no value.

@@ -47,7 +47,7 @@ bool fits_result(const MeasuredImage& image, const MeasuredResult& result) {
 }
 
 void list_files(ShownImages& listed, const MeasuredImage& image) {
-  for (const char* ending : {".mask", ".jpg", ".table", ".objects"})
+  for (const char* ending : {".mask", ".jpg", ".table", ".objects", ".channels"})
     listed.add(fs::path(kResultMaps) / (image.key + ending), {image.marks});
 }
 
@@ -128,6 +128,14 @@ ObjectMap MeasuredResult::objects_of(const MeasuredImage& image) const {
   return objects;
 }
 
+std::optional<ChannelPicture> MeasuredResult::channel_of(const MeasuredImage& image,
+                                                         const std::string& channel) const {
+  if (!fs::exists(folder / kResultMaps / (image.key + ".channels"))) return std::nullopt;
+  return read_of_result(folder, image, ".channels", [&](std::string bytes) {
+    return picture_of_channel(std::move(bytes), channel);
+  });
+}
+
 Image MeasuredResult::picture_of(const MeasuredImage& image) const {
   return on_screen(decode_image(read_file(folder / kResultMaps / (image.key + ".jpg"))));
 }
@@ -185,6 +193,7 @@ MeasuredImage measured_image_from_json(const Json& json, const std::string& what
   const auto [x, y, across, down] = json_get<std::array<double, 4>>(json, "place", what);
   image.place = {x, y, across, down, json_get<double>(json, "pixel_size", what)};
   if (json.contains("marks")) get("marks", image.marks);
+  if (json.contains("given")) get("given", image.given);
   if (json.contains("oblong_pixels")) get("oblong_pixels", image.has_oblong_pixels);
   if (json.contains("unfamiliar")) get("unfamiliar", image.unfamiliar.emplace());
   return image;
@@ -235,6 +244,10 @@ std::vector<fs::path> write_result_map(ShownImages& listed, const Picture& pictu
   write(".jpg", encode_jpeg(on_screen(seen)));
   write(".table", table.bytes());
   if (objects) write(".objects", objects->bytes());
+  if (objects && table.channels.size() > 1) {
+    if (const std::string all = pictures_of_channels(picture); !all.empty())
+      write(".channels", all);
+  }
   return files;
 }
 

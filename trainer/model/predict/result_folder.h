@@ -16,6 +16,7 @@
 #include "trainer/data/settings/target.h"
 #include "trainer/model/objects/object_table.h"
 #include "trainer/model/objects/separation.h"
+#include "trainer/model/predict/channel_pictures.h"
 
 namespace frag::trainer {
 
@@ -34,6 +35,7 @@ struct MeasuredImage {
   bool has_oblong_pixels = false;
   bool is_trained_on = false;
   bool lacks_mask = false;  // that is why it is left out
+  std::string given{};      // the class that a person has given it in the workbench
 };
 
 struct MeasuredResult {
@@ -62,6 +64,9 @@ struct MeasuredResult {
   ObjectTable table_of(const MeasuredImage& image) const;
   // Only if they are separated.
   ObjectMap objects_of(const MeasuredImage& image) const;
+  // Absent if it has not kept a picture of that channel.
+  std::optional<ChannelPicture> channel_of(const MeasuredImage& image,
+                                           const std::string& channel) const;
 };
 
 // Of the picture, as yet without answers.

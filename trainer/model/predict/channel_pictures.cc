@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "trainer/model/predict/channel_pictures.h"
+
+#include <algorithm>
+#include <cmath>
+#include <vector>
+
+#include "libfrag/base/unicode.h"
+#include "libfrag/image/convert.h"
+#include "libfrag/image/encode.h"
+#include "libfrag/image/formats/read.h"
+#include "trainer/data/part_result.h"
+
+namespace frag::trainer {
+namespace {
+
+std::uint8_t grey_between(double level, double black, double white) {
+  const double share = (level - black) / (white - black);
+  return share > 0 ? static_cast<std::uint8_t>(std::lround(255 * std::min(share, 1.0))) : 0;
+}
+
+// The brightest 0.1 % are white.
+ChannelPicture stretched(const std::vector<double>& levels, std::int64_t width) {
+  std::vector<double> sorted = levels;
+  const auto top = sorted.end() - 1 - std::ssize(sorted) / 1000;
+  std::ranges::nth_element(sorted, top);
+  ChannelPicture made{Image(width, std::ssize(levels) / width, 1), std::ranges::min(levels), *top};
+  for (std::int64_t i = 0; i < std::ssize(levels); ++i)
+    made.grey.row(i / width)[i % width] = grey_between(levels.begin()[i], made.black, made.white);
+  return made;
+}
+
+}  // namespace
+
+Image ChannelPicture::shown(double new_black, double new_white) const {
+  Image made = grey.clone();
+  for (std::int64_t y = 0; y < made.height(); ++y) {
+    for (std::uint8_t& one : std::span(made.row(y), static_cast<std::size_t>(made.width())))
+      one = grey_between(std::lerp(black, white, one / 255.0), new_black, new_white);
+  }
+  return made;
+}
+
+std::string pictures_of_channels(const Picture& picture) {
+  constexpr std::int64_t kLargestEdge = 1100, kRowsAtOnce = 256;
+  if (!picture.pixels->whole) return {};
+  FileLevels file = picture.levels();
+  const bool is_brightfield = file.recorded() < file.names().size();
+  if (is_brightfield || file.recorded() == 1) return {};
+  const std::int64_t width = picture.tiling.width(), height = picture.tiling.height();
+  const std::int64_t step = (std::max(width, height) + kLargestEdge - 1) / kLargestEdge;
+  std::vector<std::vector<double>> channels(file.recorded());
+  for (std::int64_t top = 0; top < height; top += kRowsAtOnce * step) {
+    const LevelBlock block = file.read({0, top, width, std::min(kRowsAtOnce * step, height - top)});
+    for (std::int64_t y = 0; y < block.height; y += step) {
+      for (std::int64_t x = 0; x < width; x += step) {
+        for (auto channel = channels.begin(); const double level : block.at(x, y))
+          channel++->push_back(std::isfinite(level) ? level : 0);
+      }
+    }
+  }
+  ComputedPart all;
+  for (std::size_t c = 0; c < channels.size(); ++c) {
+    const ChannelPicture one = stretched(channels[c], (width + step - 1) / step);
+    all.head[printable(file.names()[c])] = {
+        {"number", c}, {"black", one.black}, {"white", one.white}};
+    all.blobs[std::to_string(c)] = encode_jpeg(one.grey);
+  }
+  return write_part(all, {});
+}
+
+std::optional<ChannelPicture> picture_of_channel(std::string file, const std::string& channel) {
+  const std::string what = "the picture of a channel";
+  ComputedPart all = read_part(std::move(file));
+  if (!all.head.contains(channel)) return std::nullopt;
+  const Json& own = all.head[channel];
+  return ChannelPicture{
+      to_gray(decode_image(all.blobs[std::to_string(json_get<int>(own, "number", what))])),
+      json_get<double>(own, "black", what), json_get<double>(own, "white", what)};
+}
+
+}  // namespace frag::trainer

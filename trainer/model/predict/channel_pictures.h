@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Small pictures of each channel of a fluorescence image. A result keeps them, so that the figure
+// of a study can show a marker that the model has not seen.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "trainer/model/predict/picture.h"
+
+namespace frag::trainer {
+
+struct ChannelPicture {
+  Image grey;
+  double black, white;  // the raw levels for which 0 and 255 stand
+
+  // The same picture with another display range.
+  Image shown(double new_black, double new_white) const;
+};
+
+// The bytes of a file with all channels. It is empty for a slide, a brightfield image, and an image
+// with one channel. Errors as FileLevels.
+std::string pictures_of_channels(const Picture& picture);
+// Absent if that file lacks the channel. Errc::bad_input if it is damaged.
+std::optional<ChannelPicture> picture_of_channel(std::string file, const std::string& channel);
+
+}  // namespace frag::trainer

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// What plots, captions and Methods call the objects of a study, its channels, and the columns of
+// its table of objects. A value.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "libfrag/operations/study_options.h"
+#include "trainer/model/objects/object_table.h"
+
+namespace frag::trainer::studies {
+
+// The channel whose levels a column has, as "GFP" for "mean_GFP"; empty for a size or a shape.
+std::string channel_of_column(const std::string& column);
+// Whether that channel is the optical density of a stain in a brightfield image.
+bool is_stain(const std::string& channel);
+
+class ObjectNames {
+ public:
+  ObjectNames() = default;
+  // Errc::usage if the options name a channel that `columns` lack.
+  ObjectNames(const StudyOptions& options, const ObjectColumns& columns);
+
+  // In the plural.
+  const std::string& objects() const { return objects_; }
+  std::string channel(const std::string& name) const;
+  // As "GFP intensity" for "mean_GFP", or "area" for "area_um2".
+  std::string quantity(const std::string& column) const;
+  // As "µm²" for "area_um2"; empty for levels and ratios.
+  static std::string unit(const std::string& column);
+
+ private:
+  std::string objects_ = "objects";
+  std::map<std::string, std::string> channels_{{"dab", "DAB"}};
+};
+
+}  // namespace frag::trainer::studies
