@@ -64,7 +64,8 @@ void write_figures(const trainer::Report& facts, const fs::path& folder, ModelRe
   std::vector<trainer::Figure> figures;
   if (facts.verdict != nullptr) figures = draw_figures(*facts.verdict, facts.trial);
   if (figures.empty())
-    return tell_note("there are no figures; they need a dataset with three groups in each class");
+    return tell_note(
+        "there are no figures; they need a dataset with three specimens in each class");
   std::set<std::string> written;
   for (const trainer::Figure& figure : figures) {
     write_output(folder / figure.name, figure.file());
@@ -205,7 +206,8 @@ ModelEvaluation Model::evaluate(const std::vector<std::string>& places,
     Json json = test->json();
     json["device"] = trainer::compute_device();
     const Verdict verdict = trainer::public_verdict(test->verdict());
-    return ModelEvaluation{verdict, test->measures() + "\n" + verdict.text, json_text(json, 2)};
+    return ModelEvaluation{verdict, test->measures() + "\n" + verdict.text, json_text(json, 2),
+                           trainer::format_classes(test->verdict()) + "\n" + verdict.summary};
   });
 }
 

@@ -14,6 +14,7 @@
 #include "trainer/api/checked_call.h"
 #include "trainer/api/maps_in_memory.h"
 #include "trainer/api/predictions.h"
+#include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/model/predict/picture_groups.h"
 #include "trainer/model/predict/prediction_table.h"
 #include "trainer/model/predict/viewing.h"
@@ -327,20 +328,23 @@ void ImagePrediction::remark_on_model() const {
   }
 }
 
-// After a small test, every answer is to be checked, which tells no one where to begin.
+// If the marks single out no answer, people still need to know where to begin.
 void ImagePrediction::name_most_doubtful() {
   constexpr std::size_t kNamed = 3;
-  std::vector<const Prediction*> marked;
-  for (const Prediction& one : result().images) {
-    if (one.check.value_or(false)) marked.push_back(&one);
-  }
-  if (marked.size() <= kNamed || marked.size() < result().images.size()) return;
-  std::ranges::stable_sort(marked, std::greater(), &Prediction::doubt);
+  if (card().verdict.is_null() || result().images.size() <= kNamed) return;
+  const std::optional<double> least =
+      probability_to_check(verdict_of_figures(card().verdict, card().classes, "the model card"));
+  if (least && *least <= 1) return;
+  std::vector<const Prediction*> all;
+  for (const Prediction& one : result().images) all.push_back(&one);
+  std::ranges::stable_sort(all, std::greater(), &Prediction::doubt);
   std::vector<std::string> names;
-  for (const Prediction* one : std::span(marked).first(kNamed)) names.push_back(one->name);
+  for (const Prediction* one : std::span(all).first(kNamed)) names.push_back(one->name);
   tell_note({"all_doubtful",
-             "every answer is marked to be checked",
-             {"go by the column \"doubt\", which is highest for " + join(names, ", ")}});
+             least ? "in its test, this model made mistakes even where it was sure, so every "
+                     "answer is marked"
+                   : "the model's test was too small to say which answers are safe",
+             {"check the least certain ones first: " + join(names, ", ")}});
 }
 
 Json ImagePrediction::finish() {

@@ -174,13 +174,9 @@ Notice withdrawn_notice() {
 // Images are read by the code of `cut`, whose remedies are keys of a recipe.
 Notice for_prediction(Notice reason) {
   const std::vector<Remedy::Setting>& settings = reason.remedy.settings;
-  if (settings.empty() || settings.front().option == "pixel-size" || reason.kind == "no_mask")
+  if (settings.empty() || settings.front().option == "pixel-size" || reason.kind == "no_mask" ||
+      std::ranges::contains(kKeysOfReading, settings.front().option))
     return reason;
-  if (std::ranges::contains(kKeysOfReading, settings.front().option)) {
-    constexpr std::string_view kCut = "cut with";
-    if (reason.remedy.words.starts_with(kCut)) reason.remedy.words.replace(0, kCut.size(), "give");
-    return reason;
-  }
   reason.remedy = {
       "the model prepares every image as in its training, so save this one like the training "
       "images, or train a model on images like it"};

@@ -311,7 +311,7 @@ class PixelPrediction final : public PredictRun {
   }
 
   static void remark_on_objects(const Verdict& verdict) {
-    if (!verdict.objects) tell_remark({"this model's counts and sizes are untested", true});
+    if (!verdict.objects) tell_remark({"this model's counts and sizes are untested"});
     if (verdict.warns_of("scarce")) tell_remark({"some classes of this model are untested", true});
     if (of_objects::are_unreliable(verdict))
       tell_remark(
@@ -337,24 +337,21 @@ class PixelPrediction final : public PredictRun {
     if (advises && !tested_shares) {
       tell_remark({{"untested_shares",
                     "this model's area fractions are untested",
-                    {"test and correct them with {}", {{"points"}}}},
-                   true});
+                    {"test and correct them with {}", {{"points"}}}}});
     } else if (advises && verdict.warns_of("shares")) {
       tell_remark({{"wrong_shares",
                     "in its test, some of this model's area fractions were far off",
                     {"correct them with {}", {{"points"}}}},
                    true});
     }
-    const bool lacks_class = verdict.warns_of("partial");
-    if (counted_.has_all() &&
-        (lacks_class || (verdict.maps && !tested_shares && !objects_.separated()))) {
+    if (counted_.has_all() && verdict.warns_of("partial")) {
       tell_remark(
           {"its labels covered only a part of the images, but these area fractions are of "
            "the whole " +
                std::string(has_regions() ? "region" : "image") + ": every pixel counts as one of " +
                one_line(join(classifier_.card.classes, ", "), 200) +
                ", even if it shows something else",
-           lacks_class});
+           true});
     }
   }
 

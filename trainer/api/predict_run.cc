@@ -340,9 +340,16 @@ void PredictRun::warn_of_unfamiliar(const std::string& answers, const std::strin
                  " are unlike the training images, so trust none of its " + answers +
                  ". Label some, and train again with them");
   } else if (count > 0) {
-    tell_warning(count_of(count, "image") + (count == 1 ? " is" : " are") +
-                 " unlike the training images, so do not trust the " +
-                 (answers == "classes" ? "class" : answers) + " (\"unfamiliar\" is above 1)");
+    // Chance marks some images of any batch, so the marks stay a doubt unless they are most.
+    const bool are_most = 2 * count > result_.images.size();
+    const std::string text = std::ranges::find_if(result_.images, is_unfamiliar)->name +
+                             (count > 1 ? " and " + format_count(count - 1) + " more are" : " is") +
+                             " unlike the training images, so " +
+                             (are_most ? "do not trust " : "check ") +
+                             (count > 1              ? "their " + answers
+                              : answers == "classes" ? "its class"
+                                                     : "its " + answers);
+    are_most ? tell_warning(text) : tell_note(text);
   }
 }
 

@@ -114,7 +114,7 @@ class AutoRun {
 
   MadeClassifier learn() {
     task_->learn_first_model();
-    tell_choice({"device", compute_device(), reason_for_device()});
+    tell_choice({"device", compute_device(), reason_for_device(), compute_device() == "cpu"});
     NetworkStage* const stage = task_->network_stage();
     if (stage != nullptr) {
       begin_training(request_.model, request_.data.key);

@@ -39,7 +39,7 @@ void run_auto(const AutoArguments& arguments, const std::string& program) {
   if (arguments.json) {
     std::puts(made.json.c_str());
   } else {
-    std::printf("\n%s\nreport   %s\nnext     %s predict %s NEW_IMAGES --map maps\n",
+    std::printf("\n%sreport   %s\nnext     %s predict %s NEW_IMAGES --map maps\n",
                 (arguments.verbose ? made.verdict.text : made.verdict.summary).c_str(),
                 made.report.c_str(), program.c_str(),
                 shell_word(arguments.options.output.string()).c_str());

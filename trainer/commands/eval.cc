@@ -13,6 +13,7 @@ struct EvalArguments {
   ModelArguments model;
   std::vector<std::string> places;
   EvaluateOptions options;
+  bool verbose = false;
   bool json = false;
 };
 
@@ -20,7 +21,8 @@ void run(const EvalArguments& arguments) {
   Model model = arguments.model.open();
   if (!arguments.json) tell_device();
   const ModelEvaluation found = model.evaluate(arguments.places, arguments.options);
-  std::fputs((arguments.json ? found.json + "\n" : found.text).c_str(), stdout);
+  const std::string& text = arguments.verbose ? found.text : found.summary;
+  std::fputs((arguments.json ? found.json + "\n" : text).c_str(), stdout);
 }
 
 }  // namespace
@@ -38,8 +40,10 @@ void add_eval(cli::Command& program) {
       .required();
   operations::describe(command, arguments->options);
   arguments->model.add_options(command);
+  command.flag("--verbose", arguments->verbose, "Print all measures, and the whole verdict");
+  command.shows_details([arguments] { return arguments->verbose; });
   command.flag("--json", arguments->json, "Print JSON");
-  command.main_options({"--split", "--count", "--views", "--predictions", "--json"});
+  command.main_options({"--split", "--count", "--views", "--predictions", "--verbose", "--json"});
   cli::add_force_option(command);
   set_action(command, [arguments] { run(*arguments); });
 }

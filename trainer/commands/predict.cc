@@ -14,7 +14,7 @@ struct PredictArguments {
   ModelArguments model;
   std::vector<std::string> places;
   operations::Measuring options;  // its masks stand for the model
-  bool skip_bad = false;
+  bool skip_bad = false, verbose = false;
 };
 
 void run(const PredictArguments& arguments) {
@@ -45,7 +45,8 @@ void add_common_flags(cli::Command& command, const std::shared_ptr<PredictArgume
   command.prints_data([arguments] {
     return arguments->options.table.empty() && arguments->options.result_folder.empty();
   });
-  command.shows_details([] { return false; });
+  command.flag("--verbose", arguments->verbose, "Print every note");
+  command.shows_details([arguments] { return arguments->verbose; });
   cli::add_force_option(command);
   set_action(command, [arguments] { run(*arguments); });
 }

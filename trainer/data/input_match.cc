@@ -52,13 +52,6 @@ std::int64_t common_edge(const SourceTable& sources) {
   return sources.empty() ? 0 : sources.width(0);
 }
 
-// 0.2.0 wrote the same recipe for every training on tars, whatever they held.
-bool has_recipe_of_any_tars(const ModelCard& card) {
-  return card.recipe && !card.levels && card.decoder == Decoder::v1 &&
-         card.recipe->fit == Fit::whole && card.recipe->bits == 16 && !card.recipe->resize &&
-         card.recipe->contrast == Contrast::none && card.recipe->crop == Crop();
-}
-
 class Comparison {
  public:
   Comparison(const InputFacts& trained, const InputFacts& given)
@@ -249,7 +242,7 @@ InputFacts facts_of(const ModelCard& card) {
   if (!card.levels && card.decoder >= Decoder::v3 && card.channels == 3 && card.recipe &&
       card.recipe->channels == Channels::keep)
     facts.channels = 0;
-  if (has_recipe_of_any_tars(card)) facts.recipe.reset();
+  if (!card.recipe_is_of_data) facts.recipe.reset();
   if (!facts.recipe && card.fragment == 0) facts.tile.reset();
   if (card.recipe && !card.pixel_sizes)
     facts.pixel_sizes = pixel_sizes_of({card.recipe->micrometres_per_pixel});

@@ -57,7 +57,7 @@ Json to_json(const Evaluation& evaluation, const ModelCard& card) {
 std::string format_evaluation(const Evaluation& evaluation, const ModelCard& card) {
   const std::string& unit = evaluation.trial.unit;
   std::string text = card.model + " on split \"" + evaluation.split +
-                     "\": " + items_text(evaluation) + "\nintervals are over groups";
+                     "\": " + items_text(evaluation) + "\nintervals are over specimens";
   if (evaluation.baseline) text += "; the baseline knows only mean and variance";
   if (!evaluation.baseline && unit == "fragment")
     text += "\nno baseline of mean and variance: the dataset has no split \"train\"";
@@ -70,7 +70,7 @@ std::string items_text(const Evaluation& evaluation) {
   std::string text = count_of(evaluation.trial.truth.size(), unit);
   if (unit == "fragment")
     text += " of " + count_of(evaluation.network.sources.measures.count, "source");
-  return unit == "group" ? text : text + " in " + count_of(evaluation.network.groups, "group");
+  return unit == "group" ? text : text + " of " + count_of(evaluation.network.groups, "specimen");
 }
 
 }  // namespace frag::trainer

@@ -38,9 +38,9 @@ std::optional<VerdictWarning> warning_of_seen(const SeenCounts& seen) {
                     of_all + ". The accuracy on new images may be lower."};
   }
   if (seen.related == 0) return std::nullopt;
-  return VerdictWarning{"seen",
-                        "Training has used the groups of " + format_count(seen.related) + of_all +
-                            ". The accuracy on new specimens may be lower; test on other groups."};
+  return VerdictWarning{
+      "seen", "Training has used the specimens of " + format_count(seen.related) + of_all +
+                  ". The accuracy on new specimens may be lower; test on others."};
 }
 
 }  // namespace

@@ -44,10 +44,10 @@ std::string small_classes(const MeasuredSet& set, const std::vector<std::string>
     if (fragments[c] == 0) continue;
     if (fragments[c] >= kFewestFragments && groups[c].size() >= kFewestGroups) continue;
     few.push_back(classes[c] + " (" + count_of(fragments[c], "fragment") + " of " +
-                  count_of(groups[c].size(), "group") + ")");
+                  count_of(groups[c].size(), "specimen") + ")");
   }
   if (few.empty()) return "";
-  return "too few fragments or groups for reliable scores: " + first_of(std::move(few));
+  return "too few fragments or specimens for reliable scores: " + first_of(std::move(few));
 }
 
 std::vector<std::string> seen_warnings(const SeenCounts& seen) {

@@ -83,7 +83,9 @@ std::string reason_for_device() {
 }
 
 void tell_device() {
-  tell_result("device: " + compute_device() + " (" + reason_for_device() + ")");
+  tell({.kind = Event::Kind::result,
+        .text = "device: " + compute_device() + " (" + reason_for_device() + ")",
+        .is_detail = g_device.is_cpu()});
 }
 
 at::Device device_of_networks() {

@@ -112,11 +112,12 @@ std::string place_in_source(const Catalog& catalog, std::uint32_t source, Fragme
 
 std::string measures_section(const Report& report) {
   const Evaluation& evaluation = *report.evaluation;
-  std::string html = "<h2>Measures</h2>\n<p>" + items_text(evaluation) + " of split \"" +
-                     html_text(evaluation.split) + "\", dataset <code>" +
-                     html_text(evaluation.dataset.substr(0, 12)) +
-                     "</code>. The intervals cover 95\u00a0% and are computed over groups, because "
-                     "images of one group resemble each other.</p>\n";
+  std::string html =
+      "<h2>Measures</h2>\n<p>" + items_text(evaluation) + " of split \"" +
+      html_text(evaluation.split) + "\", dataset <code>" +
+      html_text(evaluation.dataset.substr(0, 12)) +
+      "</code>. The intervals cover 95\u00a0% and are computed over specimens, because "
+      "images of one specimen resemble each other.</p>\n";
   for (const std::string& note : evaluation.notes)
     html += "<p class=\"soft\">Note: " + html_text(note) + "</p>\n";
   const std::string& unit = evaluation.trial.unit;

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "libfrag/base/text.h"
+#include "libfrag/base/unicode.h"
 #include "libfrag/image/channel_names.h"
 #include "libfrag/report/html.h"
 #include "trainer/data/input_match.h"
@@ -123,8 +124,9 @@ class Methods {
     }
     const std::string list =
         names.empty() ? channels_text(recipe) + " (counted from 0)" : join(names, ", ");
-    return recipe.picked.size() == 1 ? "the channel " + list + " was used"
-                                     : "the channels " + list + " were used";
+    const std::string verb = recipe.picked.size() == 1 ? " was used" : " were used";
+    if (without_case(list).starts_with("channel")) return list + verb;
+    return (recipe.picked.size() == 1 ? "the channel " : "the channels ") + list + verb;
   }
 
   void describe_preparation() {
@@ -226,14 +228,15 @@ class Methods {
       sentences_.push_back(
           "These logits were joined with those of a small convolutional network on " +
           describe(own) + ", which was trained from random weights" + how +
-          ". Its weight was chosen on held-out groups that were not part of the test.");
+          ". Its weight was chosen on held-out specimens that were not part of the test.");
       return;
     }
     sentences_.push_back(
         "These logits were joined with those of a copy of the encoder on " + describe(own) +
         ", which was fine-tuned" +
         (card_.model == kTransformer ? " with low-rank adapters" + cite(kHu) : "") + how +
-        ". It did not learn from the test's groups, and its weight was cross-validated over them.");
+        ". It did not learn from the test's specimens, and its weight was cross-validated over "
+        "them.");
   }
 
   void describe_training() {
@@ -293,7 +296,7 @@ class Methods {
   void describe_test_of_objects(const Verdict& verdict) {
     sentences_.push_back(
         "The model was tested on " + count_of(verdict.objects.value().labelled, "labelled object") +
-        " of " + count_of(verdict.items, "image") + " in " + count_of(verdict.groups, "group") +
+        " in " + count_of(verdict.items, "image") + " of " + count_of(verdict.groups, "specimen") +
         ". Objects match if their intersection over union exceeds 0.5, and the average precision "
         "is "
         "TP / (TP + FP + FN)" +
@@ -301,8 +304,8 @@ class Methods {
     if (const std::optional<LearnedOn>& more = verdict.maps.value().learned_on) {
       sentences_.push_back(
           std::string(verdict.groups >= kGroupsForEstimate
-                          ? "Each group was tested with the thresholds that the "
-                            "other held-out groups favoured."
+                          ? "Each specimen was tested with the thresholds that the "
+                            "other held-out specimens favoured."
                           : "The test used the usual thresholds of 0.40 and 0.15.") +
           " After the test, the network went on to learn from all " +
           count_of(more->images, "image") + ".");
@@ -348,17 +351,18 @@ class Methods {
     const std::size_t complete = verdict.maps.value().complete;
     sentences_.push_back(
         "The classifier was tested on the labelled pixels of " + count_of(verdict.items, "image") +
-        " in " + count_of(verdict.groups, "group") +
+        " of " + count_of(verdict.groups, "specimen") +
         (verdict.cross_validated
              ? ", by cross-validation; features and smoothing were chosen without the tested fold."
              : "."));
     if (const std::optional<LearnedOn>& more = verdict.maps->learned_on) {
       sentences_.push_back(
-          std::string(verdict.groups > 1
-                          ? "The test also chose between the network and a simpler classifier, so "
-                            "each group was mapped by the network unless the other groups clearly "
-                            "favoured the simpler one."
-                          : "The same images had favoured the network over a simpler classifier.") +
+          std::string(
+              verdict.groups > 1
+                  ? "The test also chose between the network and a simpler classifier, so "
+                    "each specimen was mapped by the network unless the other specimens clearly "
+                    "favoured the simpler one."
+                  : "The same images had favoured the network over a simpler classifier.") +
           " After the test, the network went on to learn from all " +
           count_of(more->images, "image") + ".");
     }
@@ -386,11 +390,12 @@ class Methods {
   void describe_test(const Verdict& verdict) {
     std::string items = count_of(verdict.items, verdict.unit);
     if (verdict.unit != "group" || verdict.groups != verdict.items)
-      items += " in " + count_of(verdict.groups, "group");
+      items += " of " + count_of(verdict.groups, "specimen");
     std::string how = " that were held out from training";
-    if (verdict.cross_validated) how = " by cross-validation over groups";
+    if (verdict.cross_validated) how = " by cross-validation over specimens";
     if (verdict.cross_validated && !chosen("measure").empty())
-      how = " by nested cross-validation over groups" + cite(kVarma) + ", in " + chosen("measure");
+      how =
+          " by nested cross-validation over specimens" + cite(kVarma) + ", in " + chosen("measure");
     if (const Evaluation* evaluation = report_.evaluation)
       how = " of the split " + in_quotes(evaluation->split) + " of the dataset " +
             evaluation->dataset.substr(0, 12);
@@ -399,7 +404,8 @@ class Methods {
     if (report_.evaluation == nullptr && card_.views.encoded() < card_.views.scales.size())
       sentences_.emplace_back("Afterwards, its heads were fitted again to all images.");
     sentences_.emplace_back(
-        "A group is a set of images that were not taken as independent; by default, one image.");
+        "Images that were not taken as independent count as one specimen; by default, each image "
+        "is one.");
     if (verdict.unknown_specimens) {
       sentences_.push_back(
           "It is not known which images show the same specimen; copies and overlapping images were "
@@ -411,17 +417,18 @@ class Methods {
                : ""));
     } else if (verdict.found_groups) {
       sentences_.emplace_back(
-          "Groups were inferred from overlaps between images, and from names or columns whose "
+          "Specimens were inferred from overlaps between images, and from names or columns whose "
           "images were more similar than others of their class.");
     }
     const std::string omitted = omitted_text(verdict);
     sentences_.push_back(
         "The balanced accuracy is the mean sensitivity of the classes" +
-        (omitted.empty() ? "" : " with at least three tested groups, and so without " + omitted) +
+        (omitted.empty() ? ""
+                         : " with at least three tested specimens, and so without " + omitted) +
         ". Its interval and those of sensitivity and specificity are 95\u00a0% score intervals" +
         cite(kWilson) +
         (verdict.roc_auc ? ", also for the area under the ROC curve" + cite(kNewcombe) : "") +
-        ", with the design effect of groups" + cite(kKish) + ".");
+        ", with the design effect of specimens" + cite(kKish) + ".");
     if (verdict.cross_validated)
       sentences_.push_back(
           "The intervals were widened by a factor of 1.3, because folds share their training data" +

@@ -26,7 +26,7 @@ std::string rates_table(const Verdict& verdict) {
   std::vector<std::string> headings{"Class", "#Sensitivity", "#Specificity"};
   if (verdict.roc_auc) headings.emplace_back("#ROC AUC");
   return html_table("Each class against all others, in " + count_of(verdict.items, verdict.unit) +
-                        ", with 95\u00a0% intervals over " + count_of(verdict.groups, "group"),
+                        ", with 95\u00a0% intervals over " + count_of(verdict.groups, "specimen"),
                     headings, rows);
 }
 

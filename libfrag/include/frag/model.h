@@ -191,8 +191,9 @@ struct EvaluateOptions {
 
 struct ModelEvaluation {
   Verdict verdict;
-  std::string text;  // the measures and the verdict, for people
-  std::string json;  // as `frag eval --json` prints it
+  std::string text;     // the measures and the verdict, for people
+  std::string json;     // as `frag eval --json` prints it
+  std::string summary;  // the verdict in a few lines, and a row per class
 };
 
 struct ModelReportOptions {

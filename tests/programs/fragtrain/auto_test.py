@@ -240,7 +240,7 @@ def check_hidden_groups():
     assert auto("mice", "by-image", "--independent")["verdict"]["groups"] == 40
     program("frag", "cut", "mice", "mice.frag", "--tile", 64, "--angles", 0, "--split", "test")
     dataset = ["by-image", "mice.frag", "--json"]
-    assert "has used the groups of 8" in program("fragtrain", "eval", *dataset)
+    assert "has used the specimens of 8" in program("fragtrain", "eval", *dataset)
     assert len(json.loads(program("fragtrain", "predict", *dataset))["images"]) == 48
 
 

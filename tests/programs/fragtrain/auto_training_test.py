@@ -67,7 +67,7 @@ def check_without_training():
 def check_default_time():
     """Tuning takes the place of further views only if their time is enough for it."""
     run(f"{AUTO} -o views")
-    assert "the views come first" in chosen("views")["training"]["reason"]
+    assert "too short to tune" in chosen("views")["training"]["reason"]
     assert not Path("views/auto-training").exists()
     with Service("more", f"{on_blanks(4000)} -o tuned") as auto:
         kill_while_tuning(auto.says("can be used now"), "tuned")

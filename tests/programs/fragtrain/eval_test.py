@@ -80,7 +80,7 @@ def check_measures(folder):
     low, high = answer["baseline"]["accuracy_interval"]
     assert low <= answer["baseline"]["accuracy"] <= high
     first = path.read_bytes()
-    table = evaluate(folder, "--predictions", path)
+    table = evaluate(folder, "--predictions", path, "--verbose")
     assert path.read_bytes() == first and not list(folder.glob("*.part"))
     return answer, table
 
@@ -90,7 +90,7 @@ def check_table(folder, answer, table):
     line = next(line for line in table.splitlines() if line.startswith("accuracy "))
     assert f"{answer['accuracy']:.3f}  [{low:.3f}, {high:.3f}]" in line, line
     assert f"{answer['baseline']['accuracy']:.3f}" in line, line
-    for words in ("intervals are over groups", "source accuracy", "calibration error"):
+    for words in ("intervals are over specimens", "source accuracy", "calibration error"):
         assert words in table, table
     verdict = answer["verdict"]
     recalls = [one["recall"] for one in answer["by_source"]["classes"]]

@@ -152,7 +152,7 @@ def check_eval(kind, dataset, answers):
     assert np.allclose(means, [answers[name] for name in names], atol=1e-5), "as predict"
     check_rates(verdict, truth, means)
     assert np.allclose(said["by_source"]["accuracy_interval"], verdict["interval"])
-    text = fragtrain("eval", kind, dataset, OWN)
+    text = fragtrain("eval", kind, dataset, OWN, "--verbose")
     assert all(words in text for words in ("ROC AUC", "true \\ predicted", "Verdict")), text
     said = fragtrain("eval", kind, dataset, OWN, "--views=2", status=2 if kind in WITH_VIEWS else 0)
     assert ("own views" if kind in WITH_VIEWS else "Verdict") in said

@@ -69,7 +69,7 @@ def check_training():
     assert verdict["mean_iou_interval"][0] < verdict["mean_iou"]
     assert figures("model")["mean_iou"] > max(0.8, first + 0.05)
     assert figures("model", "--views 8")["mean_iou"] > 0.8
-    for words in "U-Net", "unless the other groups clearly favoured the simpler one":
+    for words in "U-Net", "unless the other specimens clearly favoured the simpler one":
         assert words in Path("model/report.html").read_text()
     assert "Training has used 6" in run("fragtrain eval model six --split train")
 

@@ -74,8 +74,7 @@ def check_folder(folder):
         assert int(row["votes"]) == called.count(row["class"])
     counts = [sum(row["class"] == name for row in images) for name in KINDS]
     summary = ", ".join(f"{name} {count}" for name, count in zip(KINDS, counts))
-    assert said.startswith("device: "), said
-    assert said.partition("\n")[2] == f"12 images: {summary}\n", said
+    assert said == f"12 images: {summary}\n", said
     places = [fragments[6][key] for key in ("angle", "row", "column", "x", "y", "w")]
     assert places == ["0", "1", "1", "80.0000", "80.0000", "64"], places
     return images, fragments

@@ -120,9 +120,12 @@ TEST_CASE("first weights see images of 12 bits as they saw those of 8") {
 
 TEST_CASE("weights that 0.2.0 trained on tars do not know their tile") {
   const ModelCard card{.model = "small",
-                       .classes = {},
-                       .mean = {},
-                       .deviation = {},
+                       .classes = {"a", "b"},
+                       .channels = 1,
+                       .input = 32,
+                       .mean = {0},
+                       .deviation = {1},
                        .recipe = parse_recipe("fit = 'whole'\nangles = 0\nbits = 16", "recipe")};
-  CHECK_FALSE(differs_in(compare_input(facts_of(card), usual_input()), Aspect::tile));
+  const ModelCard stored = model_card_from_json(to_json(card), "the card");
+  CHECK_FALSE(differs_in(compare_input(facts_of(stored), usual_input()), Aspect::tile));
 }

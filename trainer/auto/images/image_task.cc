@@ -198,9 +198,9 @@ class TaskOfImages final : public LearningTask {
     items.folds = folds_of_heads(items, request_.seed);
     if (!can_be_measured(items) || !hold_back(items, request_.seed)) {
       return decline(
-          "there are too few images or groups to test a tuned encoder; that needs at least " +
+          "there are too few images or specimens to test a tuned encoder; that needs at least " +
           count_of(kLeastHeldBackImages, "image") + " of " +
-          count_of(kLeastHeldBackGroups, "group") + ", and twice as many images to learn from");
+          count_of(kLeastHeldBackGroups, "specimen") + ", and twice as many images to learn from");
     }
     const TunedFragments fragments = fragments_to_tune(*data_.folder, items, asked);
     const auto leaves_enough = [&](const ItemRows& rows) {

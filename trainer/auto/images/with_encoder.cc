@@ -165,9 +165,10 @@ class EncoderLearner {
     const std::optional<double> error = error_of_first_view(set, task_.trial_rows);
     const Branch& branch = plan_.after_trial(error.value_or(0));
     if (branch.minutes_to_tune) {
-      tell_choice({"training", "none",
-                   "the views come first; to tune the encoder, give at least <minutes> "_spelled +
-                       format_fixed(*branch.minutes_to_tune, 0)});
+      tell_choice(
+          {"training", "none",
+           "the time is too short to tune the encoder; for that, give at least <minutes> "_spelled +
+               format_fixed(*branch.minutes_to_tune, 0)});
       return false;
     }
     tell_choice(explain_tuning(branch.tunes, error));
@@ -275,7 +276,7 @@ class EncoderLearner {
     const std::size_t folds = std::set(set.folds.begin(), set.folds.end()).size();
     tell_choice({"measure", count_of(folds, "fold"),
                  std::string("each ") + name_of(task_.unit) +
-                     " is tested once, by views and heads that were chosen without its group"});
+                     " is tested once, by views and heads that were chosen without its specimen"});
     Progress progress("validate", folds, "folds");
     return measure_choice(set, [&] { progress.add(1); });
   }

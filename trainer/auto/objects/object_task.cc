@@ -131,7 +131,7 @@ class ObjectStage final : public UnetStage {
                  "depth " + format_fixed(thresholds_.least_depth, 2) + ", prominence " +
                      format_fixed(thresholds_.prominence, 2) + ", area " +
                      format_fixed(of_all_.least_area, 0) + " px",
-                 "the first two are the usual ones, unless three held-out groups or more favour "
+                 "the first two are the usual ones, unless three held-out specimens or more favour "
                  "others; a hundredth of the labelled objects is smaller"});
     tell_choice({"test", count_of(test_.trial.size(), "held-out image"),
                  "neither the network nor the thresholds of their test had learned from them"});

@@ -329,7 +329,7 @@ class PixelLearner {
         {"measure", count_of(folds_, "fold"),
          std::string(
              "each image is mapped once, by features and a head that were chosen without ") +
-             (is_one_group_ ? "it" : "its group")});
+             (is_one_group_ ? "it" : "its specimen")});
   }
 
   std::string describe(const PixelCandidate& candidate) const {

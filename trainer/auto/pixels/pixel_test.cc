@@ -207,7 +207,7 @@ VerdictWarning warning_of_sample(double share, bool more_time_helps) {
 }
 
 VerdictWarning warning_of_one_group() {
-  return {"one_group", "All images are one group, so the maps of other specimens may be worse."};
+  return {"one_group", "All images show one specimen, so the maps of others may be worse."};
 }
 
 PixelTest test_pixels(PixelClassifier& classifier, const LabelledImages& images, int views) {

@@ -8,13 +8,13 @@
 namespace frag::trainer {
 namespace {
 
-// What was found in the data, and what decides the time, is for the user to check.
+// How the data was read, and how long the work takes, is for the user to check.
 bool is_finding(const Choice& choice) {
-  constexpr std::array<std::string_view, 15> kTopics{
-      "survey", "classes", "unit",     "labels",  "groups", "split", "dataset", "slides",
-      "time",   "grid",    "training", "network", "device", "model", "levels"};
+  constexpr std::array<std::string_view, 11> kTopics{"survey", "classes", "labels", "groups",
+                                                     "split",  "dataset", "slides", "time",
+                                                     "grid",   "model",   "device"};
   if (choice.topic == "copies") return choice.chosen != "none";
-  return std::ranges::contains(kTopics, choice.topic);
+  return !choice.is_detail && std::ranges::contains(kTopics, choice.topic);
 }
 
 }  // namespace

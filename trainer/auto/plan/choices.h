@@ -12,9 +12,10 @@
 namespace frag::trainer {
 
 struct Choice {
-  std::string topic;   // one word: "tile"
-  std::string chosen;  // "128 px"
-  std::string reason;  // "half of the usual shorter edge"
+  std::string topic;       // one word: "tile"
+  std::string chosen;      // "128 px"
+  std::string reason;      // "half of the usual shorter edge"
+  bool is_detail = false;  // although its topic is usually shown
 };
 
 // What concerns only the method is told as a detail.

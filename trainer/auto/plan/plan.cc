@@ -69,7 +69,7 @@ std::string condition_for(ScaleRole role, bool on_part) {
       return "only if cheaper views make mistakes on the images" + gain;
     default:
       return "it is skipped if cheaper views are right for all images, in at least " +
-             count_of(kGroupsWithoutMistake, "group") +
+             count_of(kGroupsWithoutMistake, "specimen") +
              (on_part ? ", or if a trial on a part of them shows no gain" : "");
   }
 }
@@ -139,7 +139,7 @@ std::vector<Choice> explain_branches(const Plan& plan, const Workload& work) {
   if (plan.attended)
     heads.push_back("attention over " + describe(plan.views.scales[*plan.attended]));
   all.push_back(
-      {"head", join(heads, ", or "), "held-out groups choose the views, depths and heads"});
+      {"head", join(heads, ", or "), "held-out specimens choose the views, depths and heads"});
   const auto percent = [](double share) { return format_fixed(100 * share, 0) + " %"; };
   for (std::size_t i = 0; i < plan.branches.size(); ++i) {
     const Branch& branch = plan.branches[i];

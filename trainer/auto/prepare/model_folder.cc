@@ -44,6 +44,12 @@ bool continues(const fs::path& model, const DataRequest& request) {
   return key == request.key || key == key_of_0_7_0(request.command);
 }
 
+void forget_progress(const fs::path& training) {
+  for (const char* name : {kTrainingCommand, kTrainingFirstStage, kTrainingTestedKey})
+    fs::remove(training / name);
+  remove_tree(training / kTrainingProgress);
+}
+
 }  // namespace
 
 void check_model_folder(const fs::path& model, const DataRequest& request) {
@@ -74,11 +80,13 @@ void check_model_folder(const fs::path& model, const DataRequest& request) {
 void begin_model(const fs::path& model, const DataRequest& request) {
   if (!is_from_auto(model))
     write_file_atomic(model / kModelRecipe, std::string(kRecipeTitle) + "\n");
-  if (!fs::exists(model / kModelWeights)) {
-    fs::remove(model / kModelCurves);  // of a run that was stopped
-    return;
-  }
+  const bool has_weights = fs::exists(model / kModelWeights);
+  if (!has_weights) fs::remove(model / kModelCurves);  // of a run that was stopped
   if (continues(model, request)) return;
+  // Any other setting may change the training, so nothing of an earlier one goes on.
+  forget_progress(model / kModelTraining);
+  fs::remove(model / kModelTraining / kTrainingJob);
+  if (!has_weights) return;
   make_folders(model / kModelPrevious);
   for (const char* name : kModelResults) {
     if (fs::exists(model / name)) rename_durable(model / name, model / kModelPrevious / name);
@@ -93,10 +101,7 @@ void begin_training(const fs::path& model, const std::string& key) {
 void end_training(const fs::path& model, const fs::path& dataset, bool has_trained) {
   const fs::path folder = model / kModelTraining;
   if (!fs::exists(folder)) return;
-  fs::remove(folder / kTrainingCommand);
-  fs::remove(folder / kTrainingFirstStage);
-  fs::remove(folder / kTrainingTestedKey);
-  remove_tree(folder / kTrainingProgress);
+  forget_progress(folder);
   if (has_trained) return;
   const bool has_copy = fs::exists(folder / kFolderOfCopy);
   remove_tree(folder);

@@ -19,10 +19,6 @@ namespace {
 
 using SourceNames = std::vector<std::string>;  // a text per source
 
-std::string count_of_groups(const SourceNames& groups) {
-  return count_of(count_parts(partition_of(groups)), "group");
-}
-
 // `what` the pairs are, in the plural. Returns whether it has warned.
 bool warn_of_splits(const SourceTable& sources, const std::vector<SourcePair>& pairs,
                     const std::string& what, SourceGroups& groups) {
@@ -34,7 +30,7 @@ bool warn_of_splits(const SourceTable& sources, const std::vector<SourcePair>& p
     groups.warnings.emplace_back(
         "the dataset has " + what + " in different splits, for example " + described(one) +
         " and " + described(other) +
-        "; they count as one group here, but a test on any of its splits may "
+        "; they count as one specimen here, but a test on any of its splits may "
         "promise too much");
     return true;
   }
@@ -54,9 +50,7 @@ Choice choice_of_copies(const SourceTable& sources, const SourceGroups& groups) 
   if (pairs.empty()) return {"copies", "none", compared};
   std::set<std::uint32_t> involved;
   for (const auto& [one, other] : pairs) involved.insert({one, other});
-  return {"copies",
-          count_of(involved.size(), "image") + " kept with their copies, which leaves " +
-              count_of_groups(groups.united),
+  return {"copies", count_of(involved.size(), "image") + " kept with their copies",
           "for example " + std::string(sources.name(pairs.front().first)) + " and " +
               std::string(sources.name(pairs.front().second)) + "; " + compared};
 }
@@ -93,7 +87,8 @@ SourceGroups find_groups_of_dataset(const DatasetFolder& folder, const DataReque
       find_groups(tables, {}, {.listed = listed, .independent = request.independent}, comparison);
   groups.united = unite_groups(groups.united, pairs_of(partition_of(stored)));
   if (!warn_of_splits(tables.sources, groups.copies, "copies", groups))
-    warn_of_splits(tables.sources, pairs_of(groups.hidden.groups), "images of one group", groups);
+    warn_of_splits(tables.sources, pairs_of(groups.hidden.groups), "images of one specimen",
+                   groups);
   return groups;
 }
 
@@ -111,9 +106,7 @@ void take_groups(const SourceGroups& groups, PreparedData& data) {
   data.image_groups = numbers_of(groups.with_copies);
   if (data.image_groups == data.groups) data.image_groups.clear();
 
-  const bool are_found = !groups.hidden.taken.empty() || groups.are_guessed();
-  tell_choice(
-      {"groups", count_of_groups(are_found ? groups.united : groups.given), groups.explanation()});
+  tell_choice({"groups", count_of(data.group_names.size(), "specimen"), groups.explanation()});
   tell_choice(choice_of_copies(sources, groups));
   std::ranges::for_each(groups.notes, tell_note);
   std::ranges::for_each(groups.warnings, tell_warning);

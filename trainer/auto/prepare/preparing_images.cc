@@ -116,7 +116,10 @@ DataRequest with_proposals(DataRequest request, const SurveyedFolder& surveyed,
       data.has_kept_dyes = true;
       continue;
     }
-    tell_choice({"survey", proposal.option(), proposal.evidence});
+    // The lines "labels" and "split" repeat the first two, and contrast concerns only the method.
+    const bool is_detail =
+        proposal.key == "labels" || proposal.key == "expression" || proposal.key == "contrast";
+    tell_choice({"survey", proposal.option(), proposal.evidence, is_detail});
     request.keys.emplace_back(proposal.key, proposal.value);
   }
   tell_notes(surveyed.notes());

@@ -119,6 +119,13 @@ static SeenSources seen_by_earlier(const ModelCard& card, const Json& sources,
   return seen_by_some(card, digests, count > 0 && digests.size() == count);
 }
 
+// 0.2.0 wrote the same recipe for every training on tars, whatever they held.
+static bool has_recipe_of_any_tars(const ModelCard& card) {
+  return card.recipe && !card.levels && card.decoder == Decoder::v1 &&
+         card.recipe->fit == Fit::whole && card.recipe->bits == 16 && !card.recipe->resize &&
+         card.recipe->contrast == Contrast::none && card.recipe->crop == Crop();
+}
+
 SeenSources seen_by(const ModelCard& card) {
   return card.seen.trainings.empty() ? seen_by_some(card, {}, false) : card.seen;
 }
@@ -224,6 +231,7 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
     require(std::isfinite(card.deviation[c]) && card.deviation[c] > 0, what,
             "key \"std\" must hold numbers above 0");
   }
+  card.recipe_is_of_data = !has_recipe_of_any_tars(card);
   if (!json.contains("seen") && json.contains("sources"))
     card.seen = seen_by_earlier(card, json["sources"], what + ": key \"sources\"");
   return card;

@@ -120,7 +120,9 @@ struct ModelCard {
   std::vector<std::int64_t> depths = {};  // ascending; empty: the model's own features
   bool pads = false;                      // as in InputShape
   ColourNumbers colours = {};             // read it with class_colours()
-  Target target = Target::item;           // it has no key, since it follows from the others
+  // False if `recipe` only says how to predict, and nothing of the training images. It has no key.
+  bool recipe_is_of_data = true;
+  Target target = Target::item;  // it has no key, since it follows from the others
 
   std::int64_t shrink = 0;  // at least 1 for a network of pixels, and else 0
   LabelRule labels = {};    // for such a network

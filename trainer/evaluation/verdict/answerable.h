@@ -13,10 +13,6 @@ struct Answerable {
   double target_accuracy = kUsualTargetAccuracy;
   double share = 0;                           // of the items
   std::optional<double> least_probability{};  // absent if the share is 0
-
-  bool covers(double probability) const {
-    return least_probability && probability >= *least_probability;
-  }
 };
 
 // The most answers, from the surest on, that reach the trial's target even with one more mistake.

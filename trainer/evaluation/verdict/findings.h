@@ -129,7 +129,7 @@ struct ObjectRatings {
 
 struct Grade {
   const char* name;  // "good", "doubtful", "weak", "chance" or "unknown"
-  const char* sentence;
+  std::string sentence;
 
   bool is(std::string_view other) const { return name == other; }
 };

@@ -7,6 +7,7 @@
 
 #include "libfrag/base/text.h"
 #include "trainer/evaluation/verdict/item_measures.h"
+#include "trainer/evaluation/verdict/wording.h"
 
 namespace frag::trainer::of_items {
 namespace {
@@ -35,24 +36,6 @@ constexpr std::array kTravelling{"unit",
                                  "unknown_specimens",
                                  "accuracy_without_similar",
                                  "label_origins"};
-
-std::string text_of_kind(const std::string& kind) {
-  const std::map<std::string, std::string> texts{
-      {"chance", "The result is no better than chance."},
-      {"small_test", "The test was too small to rule out guessing."},
-      {"colour", "Colour or brightness alone gave the class away."},
-      {"pixel_size", "The pixel size went with the class."},
-      {"image_size", "The size of the images went with the class."},
-      {"format", "The file format went with the class."},
-      {"mark", "A mark in a fixed place of the images went with the class."},
-      {"margin", "The margin of the images alone gave the class away."},
-      {"column", "A column of the table of labels went with the class."},
-      {"shares", "Its fragments did not measure the area fractions in the masks."},
-      {"changed", "The accuracy rose with labels that were changed after a model had been seen."},
-      {"chosen", "It was tested on chosen images or accepted proposals, which is no fair test."},
-      {"seen", "Training has used measured images, or may have."}};
-  return texts.contains(kind) ? texts.at(kind) : "There was a warning of the kind " + kind + ".";
-}
 
 class FiguresReader {
  public:
@@ -182,7 +165,7 @@ Verdict read(const Json& figures, const std::vector<std::string>& classes,
     verdict.classes.push_back(
         reader.of_class(of_classes[c], classes[c], verdict.accuracy.has_value()));
   for (const std::string& kind : reader.get<std::vector<std::string>>(figures, "warnings"))
-    verdict.warnings.push_back({kind, text_of_kind(kind)});
+    verdict.warnings.push_back({kind, finding_of_kind(kind)});
   return verdict;
 }
 

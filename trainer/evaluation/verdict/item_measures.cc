@@ -115,7 +115,7 @@ void judge_predictions(const Trial& trial, const Trial& counted, Verdict& verdic
     verdict.warnings.push_back(
         {"small_test",
          "The test is too small: guessing could have given this result, and so could a good "
-         "model. Test on images of more groups."});
+         "model. Test on images of more specimens."});
   }
   add_recalls(trial, predicted, verdict.classes);
   verdict.roc_auc = mean_area(verdict.classes);
@@ -183,8 +183,7 @@ Grade grade(const Verdict& verdict) {
   const Estimate accuracy = verdict.accuracy.value();
   if (verdict.warns_of("small_test"))
     return {"unknown", "The test is too small to tell how good this classifier is."};
-  if (!verdict.warnings.empty() || verdict.has_flawed_data)
-    return {"doubtful", "This result may mislead; read the warnings."};
+  if (!verdict.warnings.empty() || verdict.has_flawed_data) return misleading_grade(verdict);
   if (accuracy.value < kGoodAccuracy) return {"weak", "This classifier makes many mistakes."};
   // Folds leave a scarce class next to nothing to learn from; a separate test does not.
   const auto is_missed = [&](const ClassVerdict& one) {

@@ -65,11 +65,10 @@ std::string doubt_lines(const Verdict& verdict) {
 
 std::vector<std::string> short_sentences(const Verdict& verdict) {
   std::vector<std::string> sentences = short_accuracy_sentences(verdict);
-  if (verdict.more_images != MoreImages::not_measured) {
-    if (const auto outlook = outlook_sentences(verdict); !outlook.empty())
-      sentences.push_back(outlook.front());
-  }
-  if (const std::string doubt = doubt_sentence(verdict); !doubt.empty()) sentences.push_back(doubt);
+  if (verdict.more_images == MoreImages::likely)
+    sentences.push_back(outlook_sentences(verdict).front());
+  if (!verdict.doubtful.empty()) sentences.push_back(doubt_sentence(verdict));
+  std::erase(sentences, "");
   return sentences;
 }
 

@@ -166,11 +166,12 @@ Grade grade(const Verdict& verdict) {
     return {"weak", "Many labelled pixels get the wrong class. Whole maps are untested."};
   if (is_weak) return {"weak", "These maps have many mistakes."};
   if (fails_a_class) return {"weak", "These maps are mostly wrong about one class or more."};
-  if (!verdict.warnings.empty()) return {"doubtful", "This result may mislead; read the warnings."};
+  if (!verdict.warnings.empty()) return misleading_grade(verdict);
   if (maps.complete == 0)
     return {"doubtful", "Most labelled pixels get their class, but whole maps are untested."};
   if (!maps.mean_iou.interval)
-    return {"doubtful", "The maps look good, but they were tested on too few groups to be sure."};
+    return {"doubtful",
+            "The maps look good, but they were tested on too few specimens to be sure."};
   return {"good", "This classifier works well."};
 }
 

@@ -21,9 +21,8 @@ std::string in_points(double share) {
 
 std::string sentence_on_shares(const MapRatings& maps, std::size_t images) {
   if (maps.complete == 0) {
-    return "Area fractions are untested, because the labels cover only parts of the images; on the "
-           "rest, the maps may be better or worse. The cheapest test is a point count, which also "
-           "corrects them: <predict.points>."_spelled;
+    return "Area fractions are untested, since the labels cover only parts of the images. A point "
+           "count tests and corrects them: <predict.points>."_spelled;
   }
   const std::optional<Interval>& interval = maps.share_error.interval;
   return "The area fraction of a class in an image is off by " + in_points(maps.share_error.value) +
@@ -35,6 +34,26 @@ std::string sentence_on_shares(const MapRatings& maps, std::size_t images) {
               : "") +
          (maps.guess_error ? "; a constant guess is off by " + in_points(*maps.guess_error) : "") +
          ".";
+}
+
+std::string sentence_on_overlap(const Verdict& verdict) {
+  const MapRatings& maps = verdict.maps.value();
+  const std::optional<Interval>& interval = maps.mean_iou.interval;
+  const std::string omitted = of_pixels::omitted_text(verdict);
+  return (maps.complete == 0 ? "On the labelled pixels, the mean IoU is " : "The mean IoU is ") +
+         format_fixed(maps.mean_iou.value, 3) +
+         (interval ? " (95 % interval: " + overlap_range(*interval) + ")" : "") + ", and " +
+         in_points(maps.accuracy.value) + " %" +
+         (maps.complete == 0              ? ""
+          : maps.complete < verdict.items ? " of the labelled pixels"
+                                          : " of the pixels") +
+         " are right" + (omitted.empty() ? "." : ", without " + omitted + ".");
+}
+
+std::string sentence_on_test(const Verdict& verdict) {
+  return "This was measured on " + count_of(verdict.items, "image") + " of " +
+         count_of(verdict.groups, "specimen") +
+         (verdict.cross_validated ? ", each held out once." : ".");
 }
 
 // By the number and D50; the table has the other measures.
@@ -94,7 +113,6 @@ std::vector<std::string> sentences(const Verdict& verdict) {
             "Label a second image, or count points: <predict.points>."_spelled};
   }
   const MapRatings& maps = *verdict.maps;
-  const std::optional<Interval>& interval = maps.mean_iou.interval;
   const std::string omitted = of_pixels::omitted_text(verdict);
   if (!tells_classes_apart(verdict)) {
     return {
@@ -103,44 +121,35 @@ std::vector<std::string> sentences(const Verdict& verdict) {
             " % of the pixels are right.",
         "Label the other classes in more images, or count points: <predict.points>."_spelled};
   }
-  std::vector<std::string> all{
-      (maps.complete == 0 ? "On the labelled pixels, the mean IoU is " : "The mean IoU is ") +
-          format_fixed(maps.mean_iou.value, 3) +
-          (interval ? " (95 % interval: " + overlap_range(*interval) + ")" : "") + ", and " +
-          in_points(maps.accuracy.value) + " %" +
-          (maps.complete == 0              ? ""
-           : maps.complete < verdict.items ? " of the labelled pixels"
-                                           : " of the pixels") +
-          " are right" + (omitted.empty() ? "." : ", without " + omitted + "."),
-      "Calling every pixel the commonest class gives " + format_fixed(verdict.chance, 3) + " and " +
-          in_points(maps.guess_accuracy) + " %.",
-      sentence_on_shares(maps, verdict.items), sentence_on_sizes(verdict),
-      "This was measured on " + count_of(verdict.items, "image") + " in " +
-          count_of(verdict.groups, "group") +
-          (verdict.cross_validated ? ", each by a classifier that had not learned from it." : ".")};
+  std::vector<std::string> all{sentence_on_overlap(verdict),
+                               "Calling every pixel the commonest class gives " +
+                                   format_fixed(verdict.chance, 3) + " and " +
+                                   in_points(maps.guess_accuracy) + " %.",
+                               sentence_on_shares(maps, verdict.items), sentence_on_sizes(verdict),
+                               sentence_on_test(verdict)};
   if (const std::optional<LearnedOn>& more = maps.learned_on) {
     all.push_back(sentence_on_learning(*more));
     if (more->images_by_classifier > 0)
       all.push_back("For " + count_of(more->images_by_classifier, "image") +
                     ", the figures are those of a simpler classifier, which did better on the "
-                    "other held-out groups. So no image tests a model that it has chosen.");
+                    "other held-out specimens. So no image tests a model that it has chosen.");
     if (verdict.groups == 1)
       all.emplace_back(
-          "The one held-out group has also favoured the network over a simpler classifier, which "
+          "The one held-out specimen has also favoured the network over a simpler classifier, "
+          "which "
           "may flatter it slightly.");
   }
   return all;
 }
 
 std::vector<std::string> short_sentences(const Verdict& verdict) {
-  std::vector<std::string> all = sentences(verdict);
+  if (!verdict.maps || !tells_classes_apart(verdict)) return sentences(verdict);
   const auto iou_of = [](const ClassVerdict& one) { return one.iou ? one.iou->value : 2; };
   const auto weakest = std::ranges::min_element(verdict.classes, {}, iou_of);
-  if (tells_classes_apart(verdict) && weakest->iou) {
-    all.push_back("The lowest IoU (intersection over union) is " +
-                  format_fixed(iou_of(*weakest), 3) + ", for " + short_name(weakest->name) + ".");
-  }
-  return all;
+  return {sentence_on_overlap(verdict),
+          "The lowest IoU (intersection over union) is " + format_fixed(iou_of(*weakest), 3) +
+              ", for " + short_name(weakest->name) + ".",
+          sentence_on_shares(*verdict.maps, verdict.items), sentence_on_test(verdict)};
 }
 
 std::vector<std::vector<std::string>> class_rows(const Verdict& verdict) {

@@ -59,7 +59,7 @@ void warn_of_error(const char* kind, const std::string& what, const ObjectError&
       {kind, what + " is not within 10 % of the masks': it is off by " +
                  percent_text(error.in_median_image) + " in the median image, and by " +
                  signed_percent(error.of_all) +
-                 " in all together. Look at the outlines in the report, and label more images "
+                 " overall. Look at the outlines in the report, and label more images "
                  "like the worst ones."});
 }
 
@@ -146,10 +146,10 @@ Grade grade_of_objects(const Verdict& verdict) {
   const ObjectRatings objects = verdict.objects.value();
   if (objects.precision.value < kGoodPrecision)
     return {"weak", "Many objects are missed, merged, split or invented."};
-  if (!verdict.warnings.empty()) return {"doubtful", "This result may mislead; read the warnings."};
+  if (!verdict.warnings.empty()) return misleading_grade(verdict);
   if (!objects.precision.interval || objects.labelled < kLeastTestedObjects)
     return {"doubtful",
-            "The objects look good, but too few were tested, or in too few groups, to be sure."};
+            "The objects look good, but too few were tested, or in too few specimens, to be sure."};
   return {"good", "This model finds and separates the objects well."};
 }
 
@@ -241,7 +241,7 @@ const TaskMeasures kMeasures{
     .class_score = [](const ClassVerdict& one) { return one.iou; },
     .grade = grade_of_objects,
     .sentences = sentences,
-    .short_sentences = sentences,
+    .short_sentences = short_sentences,
     .details = details,
     .keys = keys_of_objects,
     .figures = [](const Verdict& /*verdict*/, const Json& all) { return all; },

@@ -21,6 +21,7 @@ std::vector<std::vector<std::string>> fate_rows(const Verdict& verdict);
 std::string signed_percent(double share);
 
 std::vector<std::string> sentences(const Verdict& verdict);
+std::vector<std::string> short_sentences(const Verdict& verdict);
 std::vector<std::string> details(const Verdict& verdict);
 
 }  // namespace frag::trainer::of_objects

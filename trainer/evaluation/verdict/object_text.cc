@@ -17,7 +17,7 @@ std::string share_of_objects(std::size_t part, std::size_t all) {
 
 std::string sentence_on_error(const std::string& what, const ObjectError& error) {
   return what + " is off by " + format_fixed(100 * error.in_median_image, 1) +
-         " % in the median image, and by " + signed_percent(error.of_all) + " in all together.";
+         " % in the median image, and by " + signed_percent(error.of_all) + " overall.";
 }
 
 }  // namespace
@@ -26,7 +26,7 @@ std::string signed_percent(double share) {
   return (share < 0 ? "" : "+") + format_fixed(100 * share, 1) + " %";
 }
 
-std::vector<std::string> sentences(const Verdict& verdict) {
+std::vector<std::string> short_sentences(const Verdict& verdict) {
   if (!verdict.objects) {
     return {verdict.maps
                 ? "No object is labelled in the tested images, so counts and sizes are untested."
@@ -35,25 +35,33 @@ std::vector<std::string> sentences(const Verdict& verdict) {
   }
   const ObjectRatings& objects = *verdict.objects;
   const std::optional<Interval>& interval = objects.precision.interval;
-  const auto share = [&](ObjectFate fate) {
-    return share_of_objects(objects.fates[static_cast<std::size_t>(fate)], objects.labelled);
-  };
   std::vector<std::string> all{
       "The average precision at an IoU of 0.5 is " + format_fixed(objects.precision.value, 3) +
           " by image" + (interval ? " (95 % interval: " + overlap_range(*interval) + ")" : "") +
           ", and " + format_fixed(objects.pooled_precision, 3) + " for all objects together.",
       sentence_on_error("The count", objects.count),
-      sentence_on_error("The median diameter (D50)", objects.median_diameter),
-      "Of the labelled objects, " + share(ObjectFate::missed) + " are missed, " +
-          share(ObjectFate::merged) + " merged and " + share(ObjectFate::split) + " split; " +
-          share(ObjectFate::invented) + " are invented in addition.",
-      "This was measured on " + count_of(objects.labelled, "object") + " of " +
-          count_of(verdict.items, "image") + " in " + count_of(verdict.groups, "group") + "."};
+      sentence_on_error("The median diameter", objects.median_diameter),
+      "This was measured on " + count_of(objects.labelled, "object") + " in " +
+          count_of(verdict.items, "image") + " of " + count_of(verdict.groups, "specimen") + "."};
   if (verdict.classes.size() > 2 && objects.fates.front() > 0) {
     all.insert(all.end() - 1, "Of the matched objects, " +
                                   share_of_objects(objects.right_class, objects.fates.front()) +
                                   " have the right class.");
   }
+  return all;
+}
+
+std::vector<std::string> sentences(const Verdict& verdict) {
+  std::vector<std::string> all = short_sentences(verdict);
+  if (!verdict.objects) return all;
+  const ObjectRatings& objects = *verdict.objects;
+  const auto share = [&](ObjectFate fate) {
+    return share_of_objects(objects.fates[static_cast<std::size_t>(fate)], objects.labelled);
+  };
+  all.insert(all.end() - 1, "Of the labelled objects, " + share(ObjectFate::missed) +
+                                " are missed, " + share(ObjectFate::merged) + " merged and " +
+                                share(ObjectFate::split) + " split; " +
+                                share(ObjectFate::invented) + " are invented in addition.");
   if (const std::optional<LearnedOn>& more = verdict.maps.value().learned_on)
     all.push_back(of_pixels::sentence_on_learning(*more));
   return all;

@@ -126,8 +126,20 @@ std::vector<std::string> verdict_sentences(const Verdict& verdict) {
 }
 
 std::string format_summary(const Verdict& verdict) {
-  return lines_of({std::string("Verdict: ") + grade_of(verdict).sentence}) +
+  return lines_of({"Verdict: " + grade_of(verdict).sentence}) +
          lines_of(measures_of(verdict.target).short_sentences(verdict)) + warning_lines(verdict);
+}
+
+std::string format_classes(const Verdict& verdict) {
+  const std::vector<std::string> parts = measures_of(verdict.target).details(verdict);
+  return parts.empty() ? "" : parts.front();
+}
+
+std::optional<double> probability_to_check(const Verdict& verdict) {
+  if (!verdict.answerable || !verdict.accuracy) return std::nullopt;
+  if (verdict.answerable->least_probability) return verdict.answerable->least_probability;
+  const bool misses_target = verdict.accuracy->interval.high < verdict.answerable->target_accuracy;
+  return misses_target ? std::optional(2.0) : std::nullopt;
 }
 
 std::string format_verdict(const Verdict& verdict) {

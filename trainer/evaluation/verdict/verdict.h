@@ -25,8 +25,14 @@ std::vector<std::string> verdict_sentences(const Verdict& verdict);
 
 // Ended lines of at most 80 columns.
 std::string format_verdict(const Verdict& verdict);
-// The same in about ten lines, with all warnings and caveats.
+// The same in a few lines, with all warnings and caveats.
 std::string format_summary(const Verdict& verdict);
+// Its table with a row per class, or per fate of the objects. Empty if it is untested.
+std::string format_classes(const Verdict& verdict);
+
+// The probability below which an answer is to be checked; above 1 if that holds for all answers.
+// Absent if the test was too small to tell which answers are safe.
+std::optional<double> probability_to_check(const Verdict& verdict);
 Json to_json(const Verdict& verdict);
 
 // What weights carry: numbers, class names and warnings, but no name of an image, group, site or

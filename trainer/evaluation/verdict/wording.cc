@@ -2,6 +2,7 @@
 #include "trainer/evaluation/verdict/wording.h"
 
 #include <algorithm>
+#include <map>
 
 #include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/formats/text_table.h"
@@ -31,7 +32,7 @@ std::string class_list(const Verdict& verdict, const std::vector<std::uint32_t>&
   for (std::size_t i = 0; i < std::min(numbers.size(), kListedClasses); ++i) {
     const ClassVerdict& one = verdict.classes[numbers[i]];
     names.push_back(short_name(one.name) +
-                    (with_groups ? " (" + count_of(one.groups, "group") + ")" : ""));
+                    (with_groups ? " (" + count_of(one.groups, "specimen") + ")" : ""));
   }
   const std::size_t rest = numbers.size() - names.size();
   return join(names, ", ") + (rest > 0 ? " and " + format_count(rest) + " more" : "");
@@ -51,7 +52,7 @@ std::string baseline_sentence(const Verdict& verdict) {
 // `of_range` stands before the interval.
 EstimateWords words_for(const Verdict& verdict, const Estimate& accuracy, const char* of_range) {
   const std::string groups =
-      verdict.groups < verdict.items ? " in " + count_of(verdict.groups, "group") : "";
+      verdict.groups < verdict.items ? " of " + count_of(verdict.groups, "specimen") : "";
   const std::string value =
       percent_text(accuracy.value) + " (" + of_range + percent_range(accuracy.interval) + ")";
   const std::string units = verdict.unit + "s";
@@ -74,14 +75,14 @@ EstimateWords words_for(const Verdict& verdict, const Estimate& accuracy, const 
           (reviewed > 0
                ? " It has also learned from " + count_of(reviewed, "prediction") +
                      " that a person confirmed or corrected, which cannot test it. If one of them "
-                     "shows a tested specimen under another group, the test looks too good."
+                     "shows a tested specimen under another name, the test looks too good."
                : "")};
 }
 
 std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estimate& accuracy) {
   const EstimateWords words = words_for(verdict, accuracy, "");
   const std::string plain = percent_text(plain_accuracy(verdict).value_or(accuracy.value));
-  return {words.expect, "The range is a 95 % interval over groups.", words.guessing,
+  return {words.expect, "The range is a 95 % interval over specimens.", words.guessing,
           "Balanced means that every class counts equally." +
               (plain == percent_text(accuracy.value)
                    ? ""
@@ -91,8 +92,8 @@ std::vector<std::string> estimate_sentences(const Verdict& verdict, const Estima
 
 std::string found_groups_sentence(const Verdict& verdict) {
   if (verdict.unknown_specimens)
-    return "Only some images could be joined into groups; the others count as one group each.";
-  std::string text = "The groups were found from the images and their names.";
+    return "The specimen is known for only some images; each other image counts as one.";
+  std::string text = "The specimens were found from the images and their names.";
   if (!verdict.accuracy_by_image) return text;
   const std::string by_image = percent_text(*verdict.accuracy_by_image);
   if (verdict.accuracy && by_image == percent_text(verdict.accuracy->value)) return text;
@@ -146,19 +147,55 @@ std::vector<std::string> no_estimate_sentences(const Verdict& verdict) {
                                          : "The accuracy cannot be estimated."};
   const std::vector<std::uint32_t> scarce = scarce_classes(verdict);
   if (!scarce.empty())
-    sentences.push_back("These classes have too few groups: " + class_list(verdict, scarce, true) +
-                        ".");
+    sentences.push_back(
+        "These classes have too few specimens: " + class_list(verdict, scarce, true) + ".");
   if (verdict.chance == 1) {
     sentences.push_back("It needs " + verdict.unit + "s of at least two classes.");
   } else if (scarce.empty()) {
     sentences.push_back("No " + verdict.unit + " was held out for a test.");
   }
-  sentences.push_back("Each class needs at least " + count_of(kGroupsForEstimate, "group") +
-                      ": images of separate samples, slides or patients.");
+  sentences.push_back("Each class needs at least " + count_of(kGroupsForEstimate, "specimen") +
+                      ", such as slides or patients.");
   return sentences;
 }
 
 }  // namespace
+
+std::string finding_of_kind(const std::string& kind) {
+  const std::map<std::string, std::string> texts{
+      {"chance", "The result is no better than chance."},
+      {"small_test", "The test was too small to rule out guessing."},
+      {"colour", "Colour or brightness alone gave the class away."},
+      {"pixel_size", "The pixel size went with the class."},
+      {"image_size", "The size of the images went with the class."},
+      {"format", "The file format went with the class."},
+      {"mark", "A mark in a fixed place of the images went with the class."},
+      {"margin", "The margin of the images alone gave the class away."},
+      {"column", "A column of the table of labels went with the class."},
+      {"unfamiliar", "Many images are unlike the training images."},
+      {"copies", "The same image is in two classes."},
+      {"empty_class", "A class has no images."},
+      {"scarce", "Not every class could be tested."},
+      {"one_group", "All images show one specimen."},
+      {"sampled", "Only a part of the labels was tested."},
+      {"partial", "The classes cover only a part of the images."},
+      {"shares", "Its area fractions differed much from those of the masks."},
+      {"count", "Its counts were off by more than 10 %."},
+      {"sizes", "Its sizes were off by more than 10 %."},
+      {"classes", "Many objects got the wrong class."},
+      {"object_shares", "The classes' shares of the objects were off."},
+      {"changed", "The accuracy rose with labels that were changed after a model had been seen."},
+      {"chosen", "It was tested on chosen images or accepted proposals, which is no fair test."},
+      {"seen", "Training has used measured images, or may have."}};
+  return texts.contains(kind) ? texts.at(kind) : "There was a warning of the kind " + kind + ".";
+}
+
+Grade misleading_grade(const Verdict& verdict) {
+  return {"doubtful",
+          "This result may mislead. " + (verdict.warnings.empty()
+                                             ? "An image is in two classes, or a class has none."
+                                             : finding_of_kind(verdict.warnings.front().kind))};
+}
 
 std::string percent_text(double share) {
   const double percent = 100 * share;
@@ -234,13 +271,13 @@ std::optional<double> plain_accuracy(const Verdict& verdict) {
 
 namespace {
 
-// What limits the estimate, and which answers to check.
+// What limits the estimate.
 void add_caveats(const Verdict& verdict, std::vector<std::string>& sentences) {
   if (verdict.first_labels) sentences.push_back(first_labels_sentence(*verdict.first_labels));
   if (const auto scarce = scarce_classes(verdict); verdict.accuracy && !scarce.empty()) {
     sentences.push_back(
         "These classes are untested and do not count: " + class_list(verdict, scarce, true) +
-        ". Give each at least " + count_of(kGroupsForEstimate, "group") + ".");
+        ". Give each at least " + count_of(kGroupsForEstimate, "specimen") + ".");
   }
   const std::vector<std::uint32_t> absent =
       classes_that(verdict, [](const ClassVerdict& one) { return one.items == 0; });
@@ -248,10 +285,6 @@ void add_caveats(const Verdict& verdict, std::vector<std::string>& sentences) {
     sentences.push_back("Classes without " + verdict.unit +
                         "s here do not count: " + class_list(verdict, absent) + ".");
   }
-  if (!verdict.accuracy || !verdict.answerable) return;
-  sentences.push_back(answerable_sentence(*verdict.answerable, verdict.unit));
-  if (depends_on_specimens(verdict) && verdict.answerable->least_probability)
-    sentences.back() += " That comes from the test with similar images held out together.";
 }
 
 }  // namespace
@@ -259,10 +292,9 @@ void add_caveats(const Verdict& verdict, std::vector<std::string>& sentences) {
 std::vector<std::string> short_accuracy_sentences(const Verdict& verdict) {
   if (!verdict.accuracy) return accuracy_sentences(verdict);
   const EstimateWords words = words_for(verdict, *verdict.accuracy, "95 % CI ");
-  std::vector<std::string> sentences = specimen_sentences(verdict);
-  sentences.insert(sentences.begin(), words.expect);
-  sentences.insert(sentences.end(), {words.guessing, words.measured});
-  if (verdict.found_groups) sentences.push_back(found_groups_sentence(verdict));
+  std::vector<std::string> sentences{words.expect, words.guessing, words.measured};
+  if (!verdict.accuracy_without_similar || depends_on_specimens(verdict))
+    sentences.insert_range(sentences.begin() + 1, specimen_sentences(verdict));
   if (const std::vector<std::uint32_t> order = classes_by_recall(verdict); !order.empty()) {
     const ClassVerdict& weakest = verdict.classes[order.front()];
     const std::string lowest = percent_text(weakest.recall.value_or(0));
@@ -285,6 +317,11 @@ std::vector<std::string> accuracy_sentences(const Verdict& verdict) {
   const std::vector<std::string> on_specimens = specimen_sentences(verdict);
   sentences.insert(sentences.begin() + 1, on_specimens.begin(), on_specimens.end());
   add_caveats(verdict, sentences);
+  if (verdict.accuracy && verdict.answerable) {
+    sentences.push_back(answerable_sentence(*verdict.answerable, verdict.unit));
+    if (depends_on_specimens(verdict) && verdict.answerable->least_probability)
+      sentences.back() += " That comes from the test with similar images held out together.";
+  }
   if (verdict.seconds_per_image) {
     sentences.push_back("An image takes an estimated " +
                         format_fixed(std::max(0.01, *verdict.seconds_per_image), 2) +
@@ -310,7 +347,7 @@ std::vector<std::string> outlook_sentences(const Verdict& verdict) {
   const bool enough = verdict.more_images == MoreImages::unlikely;
   if (enough && verdict.accuracy &&
       verdict.accuracy->interval.high - verdict.accuracy->interval.low > kWideInterval)
-    sentences.emplace_back("But more groups would make the estimate more certain.");
+    sentences.emplace_back("But more specimens would make the estimate more certain.");
   if (!verdict.weakest.empty() && !enough)
     sentences.push_back("If you add images, begin with: " + class_list(verdict, verdict.weakest) +
                         ".");

@@ -11,6 +11,11 @@
 
 namespace frag::trainer {
 
+// What a warning of this kind has found, in one sentence without figures or names.
+std::string finding_of_kind(const std::string& kind);
+// The grade of a verdict with warnings or flawed data. Its sentence names the first cause.
+Grade misleading_grade(const Verdict& verdict);
+
 // "85 %"; a decimal is added if rounding would give 0 or 100 wrongly.
 std::string percent_text(double share);
 // "66 to 89 %"

@@ -184,9 +184,9 @@ Term answers_of_shown_scale(const Classifier& classifier, const Planes& image, s
 Term mark_by_verdict(const ModelCard& card, const Term& probabilities) {
   if (card.verdict.is_null()) return -1.0;
   const Verdict verdict = verdict_of_figures(card.verdict, card.classes, "the model card");
-  if (!verdict.answerable || (verdict.unit == "fragment" && card.views.empty())) return -1.0;
-  const std::optional<double> threshold = verdict.answerable->least_probability;
-  return threshold ? (probabilities.then("max") < *threshold).real() : 1.0;
+  const std::optional<double> threshold = probability_to_check(verdict);
+  if (!threshold || (verdict.unit == "fragment" && card.views.empty())) return -1.0;
+  return (probabilities.then("max") < *threshold).real();
 }
 
 // Arrays carry neither their bit depth nor the order of their axes, so the usual mistakes would

@@ -209,18 +209,18 @@ std::vector<float> Predictor::features(const Viewed& viewed) const {
 // A verdict on fragments says nothing about their mean, and one on images nothing about fragments.
 void Predictor::mark_for_checking(PicturePrediction& prediction, bool of_fragments) const {
   if (prediction.is_unfamiliar()) prediction.check = true;
-  if (!verdict_ || !verdict_->answerable) return;
-  const Answerable& answerable = *verdict_->answerable;
+  const std::optional<double> least = verdict_ ? probability_to_check(*verdict_) : std::nullopt;
+  if (!verdict_ || !least) return;
   if (!of_fragments || (verdict_->unit != "fragment" && scales_.empty())) {
     prediction.check =
-        prediction.is_unfamiliar() || !answerable.covers(prediction.mean[prediction.class_number]);
+        prediction.is_unfamiliar() || prediction.mean[prediction.class_number] < *least;
     return;
   }
   const Probabilities rows(prediction.probabilities, card_.classes.size());
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const bool is_unfamiliar = !prediction.unfamiliar.empty() && prediction.unfamiliar[i] > 1;
     prediction.check_fragments.push_back(is_unfamiliar ||
-                                         !answerable.covers(rows.row(i)[prediction.called[i]]));
+                                         rows.row(i)[prediction.called[i]] < *least);
   }
 }
 

@@ -22,7 +22,7 @@ TEST_CASE("the answers that need no check reach their target on new items") {
     const Probabilities rows(answers, 3);
     const std::vector<std::uint32_t> predicted = most_probable(rows);
     for (std::size_t i = 0; i < rows.size(); ++i) {
-      if (!answerable.covers(rows.row(i)[predicted[i]])) continue;
+      if (rows.row(i)[predicted[i]] < answerable.least_probability.value_or(2)) continue;
       ++answered;
       right += predicted[i] == fresh.truth[i] ? 1 : 0;
     }
@@ -36,10 +36,26 @@ TEST_CASE("few groups prove no share, unless the target is lower") {
   trial.probabilities = test::answers_of(trial, 0);
   CHECK_THAT(format_verdict(judge(trial)), Catch::Contains("100 % of such images with 95 % right"));
   for (std::uint32_t& group : trial.groups) group /= 10;
-  CHECK_FALSE(find_answerable(trial).covers(1));
+  CHECK_FALSE(find_answerable(trial).least_probability);
   CHECK_THAT(format_verdict(judge(trial)), Catch::Contains("cannot tell which predictions"));
   trial.target_accuracy = 0.9;
   CHECK(find_answerable(trial).share == 1);
+}
+
+TEST_CASE("a test that is too small marks no answer, and one that shows many mistakes marks all") {
+  const auto threshold = [](std::size_t per_class, std::size_t wrong_of_ten) {
+    Trial trial = test::trial_of({per_class, per_class});
+    trial.probabilities.clear();
+    for (std::size_t i = 0; i < trial.size(); ++i) {
+      const bool says_first = (trial.truth[i] == 0) != (i % 10 < wrong_of_ten);
+      trial.probabilities.insert(trial.probabilities.end(),
+                                 {says_first ? 0.75F : 0.25F, says_first ? 0.25F : 0.75F});
+    }
+    return probability_to_check(judge(trial));
+  };
+  CHECK_FALSE(threshold(6, 0));
+  CHECK(threshold(50, 0) == 0.75);
+  CHECK(threshold(50, 3) > 1);
 }
 
 TEST_CASE("weights carry the threshold, and earlier ones have none") {
@@ -47,7 +63,7 @@ TEST_CASE("weights carry the threshold, and earlier ones have none") {
   trial.probabilities = test::answers_of(trial, 0);
   Json figures = figures_of(judge(trial));
   const auto read = [&] { return verdict_of_figures(figures, trial.classes, "w").answerable; };
-  CHECK(read().value_or(Answerable{}).covers(1));
+  CHECK(read().value_or(Answerable{}).least_probability);
   figures["answerable"]["least_probability"] = 2;
   CHECK_THROWS_AS(read(), Error);
   figures.erase("answerable");

@@ -75,8 +75,8 @@ TEST_CASE("without answers or with few groups the accuracy is not estimated") {
   CHECK(to_json(verdict)["balanced_accuracy"].is_null());
   CHECK(to_json(verdict)["no_better_than_chance"] == false);
   CHECK_THAT(format_verdict(verdict), Contains("cannot be estimated") &&
-                                          Contains("class1 (2 groups)") &&
-                                          Contains("at least 3 groups"));
+                                          Contains("class1 (2 specimens)") &&
+                                          Contains("at least 3 specimens"));
   CHECK_THAT(format_verdict(judge(test::trial_of({9, 0}))), Contains("at least two classes"));
   CHECK_FALSE(judge(Trial{}).accuracy);
 }
@@ -95,7 +95,7 @@ TEST_CASE("a rare class is named as untested, and the others are measured") {
   CHECK(json["classes"][0]["recall"].is_null());
   CHECK(json["grade"] == "doubtful");
   CHECK(verdict.doubtful.size() == 1);
-  CHECK_THAT(format_verdict(verdict), Contains("untested and do not count: class0 (2 groups)"));
+  CHECK_THAT(format_verdict(verdict), Contains("untested and do not count: class0 (2 specimens)"));
   const Json figures = figures_of(verdict);
   CHECK(figures_of(verdict_of_figures(figures, trial.classes, "weights")) == figures);
 }

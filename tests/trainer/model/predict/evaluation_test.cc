@@ -66,7 +66,7 @@ TEST_CASE("an evaluation warns of classes with few fragments or groups") {
   UntrainedNetwork on;
   const Measurement evaluation = measure(on.network, *on.access, {.count = 9});
   REQUIRE(evaluation.warnings.size() == 1);
-  CHECK(evaluation.warnings[0].find("class0 (3 fragments of 1 group)") != std::string::npos);
+  CHECK(evaluation.warnings[0].find("class0 (3 fragments of 1 specimen)") != std::string::npos);
   MeasuredSet set{.classes = 3, .truth = {}, .sources = {}, .groups = {}};
   for (std::uint32_t i = 0; i < 90; ++i) {
     set.truth.push_back(i % 3);

@@ -38,8 +38,8 @@ void keep_first_stage(const std::filesystem::path& model, const std::string& key
 
                      {"choices", Json::array()}}};
   if (learned.spared_seconds) kept.head["spared_seconds"] = *learned.spared_seconds;
-  for (const auto& [topic, chosen, reason] : made)
-    kept.head["choices"].push_back(Json::array({topic, chosen, reason}));
+  for (const Choice& one : made)
+    kept.head["choices"].push_back(Json::array({one.topic, one.chosen, one.reason}));
   for (const auto& [name, list] : kLearnedLists) kept.set(name, learned.*list);
   make_folders(model / kModelTraining);
   write_file_atomic(model / kModelTraining / kTrainingFirstStage, write_part(kept, {}));

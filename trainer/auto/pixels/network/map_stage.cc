@@ -64,7 +64,7 @@ void tell_test(const Trial& trial, const std::vector<std::string>& by_classifier
   std::string how = "the network had not learned from them";
   if (!by_classifier.empty()) {
     how += "; " + join(by_classifier, ", ") +
-           " count with the map of the classifier before it, since the other held-out groups "
+           " count with the map of the classifier before it, since the other held-out specimens "
            "favour that one";
   }
   tell_choice({"test", count_of(trial.size(), "held-out image"), how});
@@ -80,7 +80,8 @@ std::unique_ptr<MapStage> MapStage::consider(const MapTask& task) {
                             pixels_in(stage->windows_) >= kLeastLearnedPixels;
   if (stage->held_.empty() && !is_one_slide) {
     decline_network(
-        "testing one needs whole groups that can be spared, while a third of each class's labels "
+        "testing one needs whole specimens that can be spared, while a third of each class's "
+        "labels "
         "remain; label more images" +
         std::string(stage->is_of_slides()
                         ? ", or larger regions of a single slide. Without a network, boxes leave a "
