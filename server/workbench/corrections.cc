@@ -37,6 +37,18 @@ std::string checked_class(const std::string& name) {
   throw Error(Errc::bad_input, "the class " + in_quotes(normal) + " " + problem);
 }
 
+LabelHistory labels_to_sort(Project& project) {
+  const Settings settings = project.settings();
+  CorrectionTable sorted(project, settings.with_own(kOwnImages));
+  sorted.follow();
+  LabelHistory labels = sorted.history();
+  if (!settings.own.empty()) return labels;
+  for (const auto& [name, label] : CorrectionTable(project, settings).history()) {
+    if (label.class_name.empty()) labels[name] = {"", "", kChosenImage};
+  }
+  return labels;
+}
+
 CorrectionTable::CorrectionTable(Project& project, const Settings& settings)
     : project_(project),
       lock_(project.lock()),

@@ -73,6 +73,10 @@ class CorrectionTable {
   NamedRows table_;
 };
 
+// The labels that the view Labels shows, by the names below the folder of the settings. While the
+// images have classes of their own, that includes those that a correction leaves out.
+LabelHistory labels_to_sort(Project& project);
+
 // In its normal form. Errc::bad_input if that is no name for a class.
 std::string checked_class(const std::string& name);
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 
 #include "libfrag/base/events.h"
 #include "libfrag/base/file.h"
@@ -81,6 +82,30 @@ void name_controls_in(Json& record) {
   }
 }
 
+// A study of 0.6.0 has no titles, decimals and captions, and up to 0.7.0 none says which plot shows
+// which measurement.
+void complete_study(Json& study) {
+  const std::map<std::string, std::string> units{{"um", "\u00b5m"},
+                                                 {"px", "px"},
+                                                 {"per_mm2", "per mm\u00b2"},
+                                                 {"per_megapixel", "per megapixel"}};
+  Json& captions = study.emplace("captions", Json::array()).first.value();
+  for (Json& one : study.at("measures")) {
+    const std::string key = one["measure"], unit = one["unit"];
+    one.emplace("title", one["name"].get<std::string>() + (key.ends_with("share") ? " (%)"
+                                                           : units.contains(unit)
+                                                               ? " (" + units.at(unit) + ")"
+                                                               : ""));
+    one.emplace("decimals", 2);
+    std::string file = "plot-" + key + ".svg";
+    std::ranges::replace(file, ' ', '_');
+    if (!std::ranges::contains(study.at("files"), Json(file))) continue;
+    const auto own =
+        std::ranges::find(captions, Json(file), [](const Json& it) { return it["file"]; });
+    (own == captions.end() ? captions.emplace_back(Json{{"file", file}}) : *own)["measure"] = key;
+  }
+}
+
 }  // namespace
 
 std::string table_as_read_earlier(std::string bytes) {
@@ -138,8 +163,8 @@ void convert_earlier_tables(Project& project) try {
 }
 
 std::string result_for_page(std::string json) {
-  if (!json.contains(" --") && !json.contains("\"--")) return json;
   Json record = parse_json(json, "a result");
+  if (record.contains("measures") && !record.contains("leading")) complete_study(record);
   name_controls_in(record);
   return json_text(record);
 }

@@ -22,7 +22,8 @@ void convert_earlier_tables(Project& project);
 // The name that a table has among the images, also if `name` is that of its converted copy.
 std::string own_name_of_table(const std::string& name);
 
-// The JSON of a prediction or a study, whose messages name controls instead of options.
+// The JSON of a prediction or a study, whose messages name controls instead of options. A study
+// has all that the page needs of it.
 std::string result_for_page(std::string json);
 
 // The record of a training, whose texts name controls instead of options. It has the kind and the

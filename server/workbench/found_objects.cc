@@ -6,6 +6,7 @@
 #include <cmath>
 #include <map>
 
+#include "libfrag/base/csv_cell.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/message.h"
@@ -26,9 +27,13 @@ bool is_measurement(const std::string& title) {
 
 }  // namespace
 
+double value_of_object(const std::string& cell) {
+  constexpr double kInfinite = 1e308;
+  return cell == "inf" ? kInfinite : parse_number(cell).value_or(NAN);
+}
+
 Json column_of_objects(const Project& project, int result, const std::string& column) {
   constexpr std::size_t kOfImage = 0, kOfNumber = 2;
-  constexpr double kInfinite = 1e308;
   const fs::path file = project.work() / result_folder(project, result) / kObjectTable;
   if (!fs::exists(file)) throw http::HttpError(404, "this result has no objects");
   std::vector<std::string> titles = first_csv_row({FileReader(file).first(std::size_t{1} << 16)});
@@ -41,11 +46,9 @@ Json column_of_objects(const Project& project, int result, const std::string& co
     read_csv(read_file(file, kMaxTableBytes), kObjectTable, [&](const CsvRow& row) {
       const std::optional number = parse_integer(row.fields[kOfNumber]);
       if (!number || *number < 1 || *number > INT32_MAX) return;  // the header
-      std::vector<double>& values = images[row.fields[kOfImage]];
+      std::vector<double>& values = images[std::string(plain_cell(row.fields[kOfImage]))];
       values.resize(std::max(values.size(), static_cast<std::size_t>(*number)), NAN);
-      const std::string& cell = row.fields[at];
-      values[static_cast<std::size_t>(*number - 1)] =
-          cell == "inf" ? kInfinite : parse_number(cell).value_or(NAN);
+      values[static_cast<std::size_t>(*number - 1)] = value_of_object(row.fields[at]);
     });
   }
   return {{"columns", titles}, {"images", images}};

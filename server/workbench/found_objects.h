@@ -13,6 +13,9 @@ namespace frag::workbench {
 
 inline constexpr const char* kObjectTable = "objects.csv";  // in the folder of a result
 
+// The number in a cell of that table; NaN if it is empty. JSON can hold what it gives for "inf".
+double value_of_object(const std::string& cell);
+
 // The `columns` of its table of objects that are measurements. For each of its `images`, the values
 // in that `column`, by the numbers of the objects from 1: null for none, and 1e308 for infinity.
 // No column gives no images. HttpError 404 without such a table or column.

@@ -14,6 +14,9 @@
 #include "libfrag/report/html.h"
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
+#include "server/workbench/models.h"
+#include "server/workbench/renaming.h"
+#include "server/workbench/result_tables.h"
 #include "server/workbench/reviews.h"
 
 namespace frag::workbench {
@@ -60,12 +63,12 @@ Labelling::Labelling(Project& project)
 Json Labelling::state() {
   const auto lock = project_.lock();
   const Settings settings = project_.settings();
-  CorrectionTable labels(project_, settings.with_own(kOwnImages));
-  labels.follow();
+  const LabelHistory history = labels_to_sort(project_);
+  const CorrectionTable labels(project_, settings.with_own(kOwnImages));
   ClassTable classes(project_);
   std::vector<std::string> sorted = classes.named(kOwnImages), stroke_notes;
   Json rows = Json::array();
-  for (const auto& [name, label] : labels.history()) {
+  for (const auto& [name, label] : history) {
     rows.push_back({{"name", name}, {"class", label.class_name}, {"how", label.how}});
     if (!label.class_name.empty() && !std::ranges::contains(sorted, label.class_name))
       sorted.push_back(label.class_name);
@@ -79,6 +82,7 @@ Json Labelling::state() {
            {{"classes", sorted},
             {"labels", std::move(rows)},
             {"authors", labels.authors()},
+            {"has_proposals", fs::exists(project_.work() / kProposals)},
             {"notes", labels.notes()}}},
           {"paint",
            {{"classes", classes.named(kOwnPixels)},
@@ -106,6 +110,15 @@ void Labelling::use_own(const char* kind) {
     project_.save(settings.with_own(kind));
 }
 
+// Without any label of their own, the images have their earlier classes again.
+void Labelling::leave_own() {
+  Settings settings = project_.settings();
+  if (settings.own != kOwnImages) return;
+  settings.own.clear();
+  if (!settings.replaced.is_null()) settings.keys["labels"] = std::exchange(settings.replaced, {});
+  project_.save(settings);
+}
+
 void Labelling::remove_class(const std::string& own, const std::string& name) {
   ClassTable classes(project_);
   bool is_used = false;
@@ -127,6 +140,29 @@ void Labelling::remove_class(const std::string& own, const std::string& name) {
   classes.remove(own, name);
 }
 
+void Labelling::rename_class(const std::string& own, const std::string& from,
+                             const std::string& to) {
+  ClassTable(project_).rename(own, from, to);
+  if (own == kOwnImages) {
+    CorrectionTable(project_, project_.settings().with_own(kOwnImages)).rename(from, to);
+    const std::string reviews = digest_of_reviews(project_);
+    rename_in_reviews(project_, from, to);
+    // A model that had learned all reviews still has.
+    for (const Json& model : list_models(project_)) {
+      if (reviews.empty() || model.value("reviews", "") != reviews) continue;
+      const fs::path file =
+          project_.work() / model_folder(project_, model["number"].get<int>()) / kMade;
+      Json made = read_json(file);
+      made["reviews"] = digest_of_reviews(project_);
+      write_json(file, made);
+    }
+    Settings settings = project_.settings();
+    std::ranges::replace(settings.ignored, from, to);
+    if (settings.own == own) project_.save(settings);
+  }
+  rename_in_outputs(project_, own, from, to);
+}
+
 Json Labelling::change_class(const Json& asked) {
   const auto own = json_get<std::string>(asked, "of", "class");
   if (own != kOwnImages && own != kOwnPixels)
@@ -142,12 +178,7 @@ Json Labelling::change_class(const Json& asked) {
   } else if (to.empty()) {
     remove_class(own, from);
   } else {
-    ClassTable(project_).rename(own, from, checked_class(to));
-    if (own == kOwnImages) {
-      CorrectionTable(project_, project_.settings().with_own(kOwnImages))
-          .rename(from, checked_class(to));
-      rename_in_reviews(project_, from, checked_class(to));
-    }
+    rename_class(own, from, checked_class(to));
   }
   return state();
 }
@@ -165,7 +196,8 @@ Json Labelling::label(const Json& asked, const std::string& person) {
   CorrectionTable table(project_, settings);
   table.follow();
   table.change(changes, person);
-  use_own(kOwnImages);
+  const bool is_undone = table.classes().empty() && !changes.empty();
+  is_undone ? leave_own() : use_own(kOwnImages);
   return state();
 }
 
@@ -217,9 +249,7 @@ Json Labelling::sorting() {
   AssistantPlan asked = plan(settings, "sort");
   asked.command.insert(asked.command.end(), {"--labels", labels});
   asked.before_question = [&] {
-    CorrectionTable table(project_, settings);
-    table.follow();
-    write_label_history(project_.work() / labels, table.history());
+    write_label_history(project_.work() / labels, labels_to_sort(project_));
   };
   return sorter_.ask(asked, "");
 }

@@ -59,27 +59,41 @@ fs::path file_to_open(const Project& project, int upload) {
       "choose one file of a model, such as weights.safetensors, and its module.pt if it has one");
 }
 
-}  // namespace
-
-std::string model_as_file(const Project& project, int number) {
-  const fs::path folder = project.work() / model_folder(project, number);
-  const Json made = read_json(folder / kMade);
-  const FileReader file(folder / kModelFile);
+// The bytes of a file of weights, after `change` has edited the texts in its header.
+std::string with_other_metadata(const fs::path& path, const std::function<void(Json&)>& change) {
+  const FileReader file(path);
   const std::string old = rounds::read_header(file);
   Json header = parse_json(old.substr(kLengthBytes), kModelFile);
-  Json ours{{"name", made.value("name", "")}, {"colours", made.value("colours", Json::object())}};
-  if (const Settings own = settings_of(made.value("settings", Json::object()), kMade);
-      own.per == "object") {
-    const int chosen = project.settings().least_area;
-    ours["least_area"] = chosen == 0 && made.contains("file") ? own.least_area : chosen;
-  }
-  header[kMetadata][kOurMetadata] = ours.dump();
+  change(header[kMetadata]);
   std::string text = header.dump();
   text.resize((text.size() + kLengthBytes - 1) / kLengthBytes * kLengthBytes, ' ');
   std::string length(kLengthBytes, '\0');
   const std::uint64_t size = text.size();
   std::memcpy(length.data(), &size, kLengthBytes);
   return length + text + file.read(old.size(), file.size() - old.size());
+}
+
+}  // namespace
+
+std::string with_other_card(const fs::path& file, const std::function<void(Json&)>& change) {
+  return with_other_metadata(file, [&](Json& metadata) {
+    Json stated = parse_json(metadata.at("frag").get<std::string>(), file.string());
+    change(stated.at("card"));
+    metadata["frag"] = stated.dump();
+  });
+}
+
+std::string model_as_file(const Project& project, int number) {
+  const fs::path folder = project.work() / model_folder(project, number);
+  const Json made = read_json(folder / kMade);
+  Json ours{{"name", made.value("name", "")}, {"colours", made.value("colours", Json::object())}};
+  if (const Settings own = settings_of(made.value("settings", Json::object()), kMade);
+      own.per == "object") {
+    const int chosen = project.settings().least_area;
+    ours["least_area"] = chosen == 0 && made.contains("file") ? own.least_area : chosen;
+  }
+  return with_other_metadata(folder / kModelFile,
+                             [&](Json& metadata) { metadata[kOurMetadata] = ours.dump(); });
 }
 
 Task prepare_opening(Project& project, const Json& asked, int used) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The folder of a user's images, which is only read unless it is shared, and the work folder, which
-// has everything that the workbench keeps. docs/reference/workbench.md lists its files.
+// The folder of a user's images, which only gets the files that the user adds, and the work folder,
+// which has everything that the workbench keeps. docs/reference/workbench.md lists its files.
 // Thread-safe.
 #pragma once
 

@@ -50,6 +50,7 @@ Json project_json(Project& project, const std::string& files) {
           {"departures", last_departures(project)},
           {"away", notes_on_away_folders(project)},
           {"reviews", digest_of_reviews(project)},
+          {"reviewed", list_all_reviews(project)},
           {"reading", options_of_reading()},
           {"upload_chunk", kUploadChunk},
           {"most_upload", most_upload_bytes(project)}};
@@ -173,14 +174,27 @@ TaskPlan plan_task(Project& project, const Task& task) {
   return task.kind == "open" ? plan_opening(project, task.number) : plan_applying(project, task);
 }
 
-void add_labelling_routes(http::Router& router, Project& project, Labelling& labelling) {
+void add_labelling_routes(http::Router& router, Project& project, Tasks& tasks,
+                          Labelling& labelling) {
   const auto add = [&router](auto... parts) { add_json(router, parts...); };
   using Asked = const http::Request&;
   add("GET", "/v1/labels", [&](Asked) { return labelling.describe(); });
   add("POST", "/v1/labels",
       [&](Asked request) { return labelling.label(json_in(request), person_in(request)); });
-  add("POST", "/v1/classes",
-      [&](Asked request) { return labelling.change_class(json_in(request)); });
+  add("POST", "/v1/classes", [&](Asked request) {
+    const Json asked = json_in(request);
+    Json state;
+    const auto change = [&] { state = labelling.change_class(asked); };
+    const auto has = [&](const char* key) {
+      return !json_get_or(asked, key, std::string(), "class").empty();
+    };
+    has("from") && has("to") ? tasks.between_tasks(change) : change();  // a task has the old name
+    return state;
+  });
+  add("DELETE", "/v1/reviews", [&](Asked request) {
+    remove_review(project, text_in(request, "path"));
+    return Json::object();
+  });
   add("POST", "/v1/strokes",
       [&](Asked request) { return labelling.paint(json_in(request), person_in(request)); });
   add("POST", "/v1/measured", [&](Asked request) {
@@ -211,6 +225,9 @@ void add_labelling_routes(http::Router& router, Project& project, Labelling& lab
   });
   add("GET", "/v1/results/{number}/count",
       [&](Asked request) { return count_points(project, whole_number_in(request, "number")); });
+  add("GET", "/v1/results/{number}", [&](Asked request) {
+    return Json{{"can_review", can_review(project, whole_number_in(request, "number"))}};
+  });
   add("GET", "/v1/results/{number}/reviews",
       [&](Asked request) { return list_reviews(project, whole_number_in(request, "number")); });
   add("POST", "/v1/results/{number}/reviews", [&](Asked request) {
@@ -314,6 +331,9 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
     return column_of_objects(project, whole_number_in(request, "number"),
                              request.param("column").value_or(""));
   });
+  add("PUT", "/v1/images", [&](Asked request) {
+    return Json{{"stored", receive_file(project, project.root(), request)}};
+  });
   add("POST", "/v1/uploads", [&](Asked) {
     return Json{{"upload", begin_upload(project, highest_in_results(project, "upload"))}};
   });
@@ -340,9 +360,6 @@ void add_shared_routes(http::Router& router, Project& project, Tasks& tasks, Lab
       std::erase_if(names.get_ref<Json::array_t&>(),
                     [](const Json& name) { return !is_utf8(name.get<std::string>()); });
     return all;
-  });
-  add("PUT", "/v1/images", [&](Asked request) {
-    return Json{{"stored", receive_file(project, project.root(), request)}};
   });
   add("POST", "/v1/removal", [&, files_in](Asked request) {
     const NamedFiles named = files_in(json_in(request));

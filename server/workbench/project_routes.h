@@ -17,7 +17,8 @@ TaskPlan plan_task(Project& project, const Task& task);
 // `files` is the address below which add_view_routes() answers. The objects must outlive `router`.
 void add_project_routes(http::Router& router, Project& project, Tasks& tasks, Labelling& labelling,
                         const std::string& files);
-void add_labelling_routes(http::Router& router, Project& project, Labelling& labelling);
+void add_labelling_routes(http::Router& router, Project& project, Tasks& tasks,
+                          Labelling& labelling);
 // Only for a project of a laboratory.
 void add_shared_routes(http::Router& router, Project& project, Tasks& tasks, Labelling& labelling);
 

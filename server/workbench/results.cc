@@ -16,6 +16,7 @@
 #include "libfrag/base/temporary_folder.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/image_places.h"
+#include "libfrag/dataset/recipe/recipe_toml.h"
 #include "libfrag/http/message.h"
 #include "libfrag/ingest/survey/folder_survey.h"
 #include "libfrag/labels/tables/folder_tables.h"
@@ -260,9 +261,12 @@ Json options_of_reading() {
 }
 
 Words images_to_apply_to(const Project& project, const Json& asked) {
+  Json keys = Json::object();
+  if (const Json own = project.settings().keys; own.contains("channel_files"))
+    keys["channel_files"] = own["channel_files"];
   Words notes;
   return unlabelled_images(project.work() / images_of_task(project, asked),
-                           AskedRecipe::of_toml(""), notes);
+                           AskedRecipe::of_toml(keys_to_toml(keys)), notes);
 }
 
 Words command_for_maps(Project& project, int number, const fs::path& folder) {
@@ -271,6 +275,7 @@ Words command_for_maps(Project& project, int number, const fs::path& folder) {
   project.consents().check_module(project.work() / model);
   PredictOptions options = asked_of_prediction(asked, result_folder(project, number));
   options.map_folder = folder;
+  separate_objects(facts_of_model(project.work() / model), asked, options);
   return project.on_device(command_to_predict(model, images_of_task(project, asked),
                                               std::move(options), {"--skip-bad"}));
 }
@@ -322,7 +327,7 @@ void remove_result(Project& project, int number) {
   const auto lock = project.lock();
   project.claim();
   const Json upload = describe_result(project, number).value("upload", Json());
-  bool is_needed = upload.is_null() || !list_reviews(project, number).empty() ||
+  bool is_needed = upload.is_null() || has_reviews_in_upload(project, upload.get<int>()) ||
                    has_strokes_in_upload(project, upload.get<int>());
   const fs::path folder = project.work() / result_folder(project, number);
   remove_from_studies(project, number);

@@ -16,7 +16,8 @@ inline constexpr const char* kLabelValues = "label-values.csv";
 
 // The "key" and "help" of each option by which new images may be read otherwise than in training.
 Json options_of_reading();
-// The names of the images in the "upload" or "folder" of `asked`. HttpError 404.
+// The names of the images in the "upload" or "folder" of `asked`. Channel files that the project
+// joins are one image. HttpError 404.
 std::vector<std::string> images_to_apply_to(const Project& project, const Json& asked);
 
 // `asked` has the kind of task as "do", the number of a "model", and that of an "upload" or a

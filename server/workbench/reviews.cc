@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
+#include <set>
 
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
@@ -13,8 +15,11 @@
 #include "server/workbench/class_table.h"
 #include "server/workbench/corrections.h"
 #include "server/workbench/fields.h"
+#include "server/workbench/listing.h"
+#include "server/workbench/models.h"
 #include "server/workbench/result_folders.h"
 #include "server/workbench/shown_image.h"
+#include "server/workbench/surveyed.h"
 #include "server/workbench/uploads.h"
 
 namespace frag::workbench {
@@ -52,6 +57,98 @@ bool has_its_file(Project& project, const NamedRows& table, const NamedRows::Row
   return !content.empty() && content == table.cell(row, "content");
 }
 
+// The classes that the next training takes from the project's images, by their names below the
+// root.
+Corrections labels_of_project(Project& project) {
+  const Settings settings = project.settings();
+  if (settings.own == kOwnPixels || settings.recipe().labels.within_sources()) return {};
+  const fs::path images = below(project.root(), settings.folder);
+  Corrections labels;
+  try {
+    for (const LabelledFile& entry : Surveyed(images, settings).settings.scan(images).files)
+      labels[below_root(settings.folder, entry_name(entry))] = entry.class_name;
+  } catch (const Error&) {
+    return {};  // the page asks where the classes are
+  }
+  CorrectionTable table(project, settings);
+  table.follow();
+  for (const auto& [image, name] : table.classes()) {
+    if (labels.contains(image)) labels[image] = name;
+  }
+  std::erase_if(labels, [&](const auto& one) {
+    return one.second.empty() || std::ranges::contains(settings.ignored, one.second);
+  });
+  return labels;
+}
+
+// Finds the one label or review that holds for a file. Files are named as by path_of_review().
+class GivenClasses {
+ public:
+  explicit GivenClasses(Project& project)
+      : reviews(read_reviews(project)),
+        labels(labels_of_project(project)),
+        finds_copies(project.settings().recipe().channel_files.empty()),
+        project_(project) {
+    for (const NamedRows::Row& row : reviews.rows) {
+      by_path_[path_of_review(reviews, row)] = &row;
+      by_content_[reviews.cell(row, "content")] = &row;
+      names_.insert(fs::path(reviews.cell(row, "image")).filename());
+    }
+  }
+
+  // Its key in `labels`; empty if it has none.
+  std::string label_of(const std::string& path) {
+    if (path.starts_with(kOfRoot)) {
+      std::string name = path.substr(std::string_view(kOfRoot).size());
+      return labels.contains(name) ? name : "";
+    }
+    if (!finds_copies) return "";
+    std::error_code absent;
+    if (unread_labels_.empty()) {
+      for (const std::string& name : labels | std::views::keys)
+        unread_labels_[fs::file_size(project_.root() / name, absent)].push_back(name);
+    }
+    const fs::path file = file_of_review(project_, path);
+    for (const std::string& name : std::exchange(unread_labels_[fs::file_size(file, absent)], {}))
+      label_by_content_.emplace(project_.contents().of(project_.root() / name), name);
+    label_by_content_.erase("");
+    return label_by_content_.empty() ? "" : label_by_content_[project_.contents().of(file)];
+  }
+
+  // Null if it has none.
+  const NamedRows::Row* review_of(const std::string& path) {
+    if (const NamedRows::Row* own = by_path_[path])
+      return finds_copies ? by_content_[reviews.cell(*own, "content")] : own;
+    // The project may have very many images, so only those with a dropped namesake are read.
+    const bool may_be_copy =
+        !path.starts_with(kOfRoot) || names_.contains(fs::path(path).filename());
+    if (!finds_copies || reviews.rows.empty() || !may_be_copy) return nullptr;
+    return by_content_[project_.contents().of(file_of_review(project_, path))];
+  }
+
+  const NamedRows reviews;
+  const Corrections labels;
+  // Not among channel files: the first ones of two fields are equal if that channel is black.
+  const bool finds_copies;
+
+ private:
+  Project& project_;
+  std::map<std::string, const NamedRows::Row*> by_path_, by_content_;  // the last of several
+  std::map<std::uintmax_t, std::vector<std::string>> unread_labels_;   // by the size of the file
+  std::map<std::string, std::string> label_by_content_;
+  std::set<fs::path> names_;  // of the reviewed files
+};
+
+// That which a training must give to a reviewed file of the result; 0: the project's.
+double pixel_size_of_review(const Json& result, const fs::path& file) {
+  const double typed = json_get_or(result, "pixel_size", 0.0, "result");
+  if (typed == 0 && json_get_or(result, "default_pixel_size", 0.0, "result") > 0)
+    return ShownImage(field_of(file.parent_path(), file.filename(), {}), 0, {})
+        .info()
+        .micrometres_per_pixel;
+  return json_get_or(result, "has_project_scale", false, "result") ? 0 : typed;
+}
+
 // An image whose name tells no specimen is one by itself.
 std::optional<std::string> group_of_review(const GroupRule& rule, const std::string& image,
                                            const std::string& name) {
@@ -76,107 +173,137 @@ void link_images(const fs::path& images, const fs::path& joined, const char* res
   }
 }
 
-Json list_reviews(Project& project, int result) {
-  const auto lock = project.lock();
-  const std::string place = place_of_result(project, result);
-  const NamedRows table = read_reviews(project);
-  Json reviews = Json::object();
-  for (const NamedRows::Row& row : table.rows) {
-    const std::string path = path_of_review(table, row);
-    if (!path.starts_with(place)) continue;
-    reviews[path.substr(place.size())] = {
-        {"class", table.cell(row, "class")},
-        {"by", project.is_shared() ? table.cell(row, kAuthor) : ""}};
+bool can_review(const Project& project, int result) {
+  const Json done = describe_result(project, result);
+  if (!done.value("regions", Json()).empty() || !done.value("reading", Json()).empty() ||
+      json_get_or(done, "tile", 0, "result") > 0)
+    return false;
+  // A result of 0.5.0 or before has no such record, so its model must tell.
+  for (const fs::path& record : {result_folder(project, result) / kKeptForStudies / "result.json",
+                                 fs::path(kModels) / done.at("model").dump() / kMade}) {
+    if (fs::exists(project.work() / record))
+      return read_json(project.work() / record).value("unit", Json("image")) == "image";
   }
-  return reviews;
+  return read_json(project.work() / result_folder(project, result) / "classes.json")
+      .contains(Json::json_pointer("/images/0/class"));
 }
 
-std::string table_with_reviews(Project& project, int result) {
+Json list_reviews(Project& project, int result) {
   const auto lock = project.lock();
-  const fs::path folder = project.work() / result_folder(project, result);
-  const Json reviews = list_reviews(project, result);
-  if (reviews.empty() ||
-      !read_json(folder / "classes.json").contains(Json::json_pointer("/images/0/class")))
-    return read_file(folder / "classes.csv");
-  NamedRows table(folder / "classes.csv", {"image", "class"}, {"reviewed", "final_class"});
-  for (NamedRows::Row& row : table.rows) {
-    const std::string given =
-        reviews.value(table.cell(row, "image"), Json::object()).value("class", "");
-    table.cell(row, "reviewed") = given;
-    table.cell(row, "final_class") = given.empty() ? table.cell(row, "class") : given;
+  Json all = Json::object();
+  if (!can_review(project, result)) return all;
+  const std::string place = place_of_result(project, result);
+  const Json found = read_json(project.work() / result_folder(project, result) / "classes.json");
+  GivenClasses given(project);
+  auto authors = CorrectionTable(project, project.settings()).authors();
+  for (const Json& row : found.at("images")) {
+    const std::string image = row.value("image", "");
+    if (const std::string label = given.label_of(place + image); !label.empty()) {
+      all[image] = {{"class", given.labels.at(label)}, {"by", authors[label]}, {"is_label", true}};
+    } else if (const NamedRows::Row* review = given.review_of(place + image)) {
+      all[image] = {{"class", given.reviews.cell(*review, "class")},
+                    {"by", project.is_shared() ? given.reviews.cell(*review, kAuthor) : ""}};
+    }
   }
-  table.write(folder / kReviewTable);
-  return read_file(folder / kReviewTable);
+  return all;
 }
 
 void review_predictions(Project& project, int result, const Json& reviews,
                         const std::string& person) {
   const auto lock = project.lock();
-  const std::string place = place_of_result(project, result);
-  const Json found = read_json(project.work() / result_folder(project, result) / "classes.json");
-  auto classes = json_get<std::vector<std::string>>(found, "classes", "result");
-  std::map<std::string, std::string> predicted;
-  for (const Json& row : found.at("images"))
-    predicted[row.value("image", "")] = row.value("class", "");
-  const Json done = describe_result(project, result);
-  if (!done.value("regions", Json()).empty() || !done.value("reading", Json()).empty() ||
-      json_get_or(done, "tile", 0, "result") > 0)
+  if (!can_review(project, result))
     throw http::HttpError(409,
                           "a training would read these files otherwise; to review them, classify "
                           "them without regions, tiles and options of reading");
-  const double pixel_size = json_get_or(done, "has_project_scale", false, "result")
-                                ? 0
-                                : json_get_or(done, "pixel_size", 0.0, "result");
-  const bool has_own_sizes = json_get_or(done, "pixel_size", 0.0, "result") == 0 &&
-                             json_get_or(done, "default_pixel_size", 0.0, "result") > 0;
-  std::vector<std::string> named = ClassTable(project).named(kOwnImages);
-  for (const auto& [image, name] :
-       CorrectionTable(project, project.settings().with_own(kOwnImages)).classes())
-    named.push_back(name);
-  NamedRows table = read_reviews(project);
-  for (const NamedRows::Row& row : table.rows) {
-    if (!std::ranges::contains(classes, table.cell(row, "class")))
-      classes.push_back(table.cell(row, "class"));
-  }
-  std::vector<std::string> added;
+  const std::string place = place_of_result(project, result);
+  const Json done = describe_result(project, result);
+  const Json found = read_json(project.work() / result_folder(project, result) / "classes.json");
+  std::map<std::string, std::string> predicted;
+  for (const Json& row : found.at("images"))
+    predicted[row.value("image", "")] = row.value("class", "");
+  GivenClasses given(project);
+  NamedRows table = given.reviews;
+  const Settings settings = project.settings();
+  std::vector<std::string> named = ClassTable(project).named(kOwnImages), added;
+  named.append_range(given.labels | std::views::values);
+  auto classes = json_get<std::set<std::string>>(found, "classes", "result");
+  classes.insert_range(named);
+  for (const NamedRows::Row& row : table.rows) classes.insert(table.cell(row, "class"));
+  std::vector<CorrectionTable::Change> corrections;
   for (const Json& review : reviews) {
     const auto image = json_get<std::string>(review, "image", "review");
     const fs::path file = file_of_review(project, place + image);
     if (predicted[image].empty() || !fs::is_regular_file(file))
       throw http::HttpError(400, "this result has no class for a whole file " + in_quotes(image));
-    std::erase_if(table.rows,
-                  [&](const auto& row) { return path_of_review(table, row) == place + image; });
+    const std::string content = project.contents().of(file);
+    std::erase_if(table.rows, [&](const auto& row) {
+      return path_of_review(table, row) == place + image ||
+             (given.finds_copies && table.cell(row, "content") == content);
+    });
     if (json_get<Json>(review, "class", "review").is_null()) continue;
     auto name = json_get<std::string>(review, "class", "review");
     if (json_get_or(review, "new", false, "review")) {
       name = checked_class(name);
-      for (auto* names : {&classes, &named, &added}) names->push_back(name);
+      classes.insert(name);
+      for (auto* names : {&named, &added}) names->push_back(name);
     }
-    if (!std::ranges::contains(classes, name))
-      throw http::HttpError(400, is_none_of(name, classes));
-    if (project.settings().own == kOwnImages && !std::ranges::contains(named, name)) {
+    if (!classes.contains(name))
+      throw http::HttpError(400, is_none_of(name, {classes.begin(), classes.end()}));
+    if (settings.own == kOwnImages && !std::ranges::contains(named, name)) {
       throw http::HttpError(409, "your labels have no class " + in_quotes(name) +
                                      " now; train again and repeat this result, or add that class "
                                      "under Labels");
     }
+    if (const std::string label = given.label_of(place + image); !label.empty()) {
+      if (name != given.labels.at(label)) corrections.push_back({label, name});
+      continue;
+    }
     NamedRows::Row& row = table.add_row();
-    // Without its own size in the table, a training would give the file the project's.
-    const double size = has_own_sizes
-                            ? ShownImage(field_of(file.parent_path(), file.filename(), {}), 0, {})
-                                  .info()
-                                  .micrometres_per_pixel
-                            : pixel_size;
-    if (size > 0) table.cell(row, "pixel_size") = Json(size).dump();
+    if (const double size = pixel_size_of_review(done, file); size > 0)
+      table.cell(row, "pixel_size") = Json(size).dump();
     table.cell(row, "place") = place;
     table.cell(row, "image") = image;
     table.cell(row, "class") = name;
     table.cell(row, "predicted") = predicted[image];
-    table.cell(row, "content") = project.contents().of(file);
+    table.cell(row, "content") = content;
     if (project.is_shared()) table.cell(row, kAuthor) = person;
   }
   project.claim();
   for (const std::string& name : added) ClassTable(project).add(kOwnImages, name);
-  table.write(project.work() / kReviewTable);
+  if (!corrections.empty()) CorrectionTable(project, settings).change(corrections, person);
+  if (table.rows != given.reviews.rows) table.write(project.work() / kReviewTable);
+}
+
+Json list_all_reviews(Project& project) {
+  const auto lock = project.lock();
+  const NamedRows table = read_reviews(project);
+  Json all = Json::array();
+  for (const NamedRows::Row& row : table.rows) {
+    const std::string path = path_of_review(table, row);
+    Json& one = all.emplace_back(Json{{"path", path}, {"class", table.cell(row, "class")}});
+    if (path.starts_with(kOfRoot)) {
+      one.update({{"folder", "."}, {"file", path.substr(path.find('/') + 1)}});
+    } else {
+      const fs::path upload = fs::path(table.cell(row, "place")).parent_path().filename();
+      one.update({{"upload", upload.string()}, {"file", table.cell(row, "image")}});
+    }
+  }
+  return all;
+}
+
+void remove_review(Project& project, const std::string& path) {
+  const auto lock = project.lock();
+  NamedRows table = read_reviews(project);
+  project.claim();
+  if (std::erase_if(table.rows,
+                    [&](const auto& row) { return path_of_review(table, row) == path; }) > 0)
+    table.write(project.work() / kReviewTable);
+}
+
+bool has_reviews_in_upload(Project& project, int upload) {
+  return std::ranges::any_of(list_all_reviews(project), [&](const Json& one) {
+    return one.value("upload", "") == std::to_string(upload);
+  });
 }
 
 void rename_in_reviews(Project& project, const std::string& from, const std::string& to) {
@@ -224,7 +351,8 @@ fs::path apply_reviews(Project& project, const Settings& settings, SourceScan& s
                        LabelHistory& history) {
   fs::path images = below(project.root(), settings.folder);
   const fs::path joined = project.work() / kJoinedImages;
-  const NamedRows table = read_reviews(project);
+  GivenClasses given(project);
+  const NamedRows& table = given.reviews;
   const GroupRule groups(settings.recipe().group);
   const bool has_splits = !scan.files.empty() && scan.files.front().split;
   std::map<fs::path, std::size_t> places;
@@ -234,6 +362,7 @@ fs::path apply_reviews(Project& project, const Settings& settings, SourceScan& s
     const std::string path = path_of_review(table, row);
     const fs::path file = file_of_review(project, path);
     const bool is_new = !places.contains(file);
+    if (given.review_of(path) != &row || (is_new && !given.label_of(path).empty())) continue;
     LabelledFile& entry = is_new ? scan.files.emplace_back() : scan.files[places[file]];
     if (is_new) {
       if (images != joined) link_images(std::exchange(images, joined), joined, kReviewedImages);
@@ -246,7 +375,7 @@ fs::path apply_reviews(Project& project, const Settings& settings, SourceScan& s
         entry.micrometres_per_pixel = size;
       entry.others.resize(scan.other_columns.size());
       if (has_splits) entry.split = "train";
-    } else if (!entry.class_name.empty() &&
+    } else if (!entry.class_name.empty() && entry.class_name != kLeftOutByUser &&
                !std::ranges::contains(settings.ignored, entry.class_name)) {
       // Its label stays. If that was given on this page, the prediction was seen before.
       if (!settings.own.empty()) history[entry.name] = {entry.class_name, "", kReviewedPrediction};

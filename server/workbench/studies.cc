@@ -20,6 +20,7 @@
 #include "server/workbench/commands.h"
 #include "server/workbench/point_counts.h"
 #include "server/workbench/result_folders.h"
+#include "server/workbench/result_tables.h"
 #include "server/workbench/uploads.h"
 
 namespace frag::workbench {
@@ -128,7 +129,10 @@ Task prepare_study(Project& project, const Json& asked) {
   std::string plate;
   for (const Words& row : json_get_or(asked, "plate", std::vector<Words>(), "study"))
     plate += trainer::csv_line(row);
-  for (const Json& result : asked["results"]) ever.insert(result["number"].get<int>());
+  for (const Json& result : asked["results"]) {
+    ever.insert(result["number"].get<int>());
+    pass_classes_to_study(project, result["number"].get<int>());
+  }
   Json kept = asked;
   for (const char* key : {"command", "when", "has_new_points"}) kept.erase(key);
   kept["ever"] = ever;

@@ -19,6 +19,7 @@
 #include "server/workbench/overlays.h"
 #include "server/workbench/point_counts.h"
 #include "server/workbench/query.h"
+#include "server/workbench/result_tables.h"
 #include "server/workbench/results.h"
 #include "server/workbench/reviews.h"
 #include "server/workbench/strokes.h"
@@ -158,8 +159,7 @@ http::Response work_file(const Project& project, const std::string& name) {
   const std::string top = name.substr(0, name.find('/'));
   const bool is_offered = top == "models" || top == "results" || top == "tests" ||
                           top == "studies" || name == "sorted.csv" || name == "corrections.csv" ||
-                          name == "strokes.csv" || name == kReviewTable ||
-                          name == "labelling/sort/proposals.csv";
+                          name == "strokes.csv" || name == kReviewTable || name == kProposals;
   if (type == kTypes.end() || !is_offered)
     throw http::HttpError(404, "this is not a file of a model or a result");
   std::string bytes = read_file(path);
@@ -221,9 +221,13 @@ void add_view_routes(http::Router& router, Project& project) {
     return Response::text(read_file(files.front()), "application/zip");
   });
   add("classes.csv", [&project](Asked request) {
-    return Response::text(table_with_reviews(project, whole_number_in(request, "result")),
-                          kCsvType);
+    return Response::text(table_of_images(project, whole_number_in(request, "result")), kCsvType);
   });
+  add(kObjectTable, [&project](Asked request) {
+    return Response::text(table_of_objects(project, whole_number_in(request, "result")), kCsvType);
+  });
+  add("proposals.csv",
+      [&project](Asked) { return Response::text(table_of_proposals(project), kCsvType); });
   add(kImageTable, [&project](Asked) {
     const Settings chosen = project.settings();
     const fs::path images = below(project.root(), chosen.folder);

@@ -48,7 +48,7 @@ Workbench::Workbench(const std::filesystem::path& folder, std::string_view token
   // In a laboratory, the page of a project lies below an address that only the laboratory knows.
   add_project_routes(router_, project_, tasks_, labelling_,
                      (terms.is_shared ? "files/" : "/files/") + results_key_ + "/");
-  add_labelling_routes(router_, project_, labelling_);
+  add_labelling_routes(router_, project_, tasks_, labelling_);
   add_view_routes(router_, project_);
   terms.is_shared ? add_shared_routes(router_, project_, tasks_, labelling_)
                   : add_routes_for_programs();

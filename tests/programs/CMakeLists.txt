@@ -242,6 +242,12 @@ if(FRAG_TRAINER)
     SCRIPT frag/workbench_objects_test.py ARGS plate)
   frag_script_test("frag workbench loses no label, and tells of changed ones" PRELOADED
     SCRIPT frag/workbench_keeping_test.py)
+  frag_script_test("labels, reviews and names hold in all views and exports" PRELOADED
+    SCRIPT frag/workbench_word_test.py ARGS classes)
+  frag_script_test("tests, regions, thresholds and strokes hold in all views and exports" PRELOADED
+    SCRIPT frag/workbench_word_test.py ARGS maps)
+  frag_script_test("frag workbench follows drawn series of labels, reviews and deletions" PRELOADED
+    SCRIPT frag/workbench_series_test.py)
   frag_script_test("frag workbench keeps to its limits, and reads slides in parts"
     SCRIPT frag/workbench_requests_test.py)
   frag_script_test("sort keeps typed classes, and paint shows a part of a slide" PRELOADED
@@ -310,6 +316,8 @@ if(FRAG_TRAINER)
     SCRIPT fragtrain/predict_parts_test.py)
   frag_script_test("a resumed prediction follows each changed option" PRELOADED
     SCRIPT fragtrain/resumed_keys_test.py)
+  frag_script_test("a resumed auto follows each changed option" PRELOADED TIER release
+    SCRIPT fragtrain/resumed_auto_test.py)
   frag_script_test("a marked image is withdrawn from every place, or the place is named" PRELOADED
     SCRIPT marked_image_test.py)
   frag_script_test("every reader of mirrors heeds a withdrawal at a troubled origin" PRELOADED

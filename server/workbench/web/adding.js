@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How the members of a laboratory add images to their project.
+// How people add images to their project.
 import { $, get_json } from "./asking.js";
 import { upload_to, when_chosen } from "./dropping.js";
 import { load_own } from "./own_labels.js";
@@ -51,10 +51,25 @@ function say(...parts) {
   $("adding-note").textContent = parts.filter((part) => part).join(" ");
 }
 
+// Outside a laboratory, the folder is the user's own, so nothing is written there without asking.
+async function add_to_own_folder(files) {
+  const { folder } = project.settings;
+  const place = folder === "." ? project.root : `${project.root}/${folder}`;
+  const question = `Copy ${count_of(files.length, "file")} into ${place}?`;
+  if (!(await is_confirmed(question, "Copy"))) return;
+  const placed = files.map(({ name, file }) => ({ name: key_of({ folder, name }), file }));
+  const { refused } = await upload_to("v1/images", placed);
+  await load_project();
+  await load_images();
+  await load_own();
+  if (refused.length) throw new Error(some_of(refused));
+}
+
 // `files` may be a promise.
 export const add_images = (files) =>
   attempt(async () => {
     const all = await files;
+    if (!project.shared) return add_to_own_folder(all);
     const tops = [
       ...new Set(all.map(({ name }) => (name.includes("/") ? name.split("/")[0] : ""))),
     ];

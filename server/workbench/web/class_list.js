@@ -3,7 +3,7 @@
 // The classes that a person names, each with its key. Labels and Paint have a list each.
 import { $, make } from "./asking.js";
 import { change_own, own } from "./own_labels.js";
-import { colour_of, tell } from "./project.js";
+import { choose_model, colour_of, in_order, load_project, tell } from "./project.js";
 import { button, is_confirmed, list_button, option, refresh, swatch } from "./words.js";
 
 const KEYS = [..."1234567890"];
@@ -20,7 +20,8 @@ async function rename_class(of, from, to) {
   const merges = of === "images" && own.sort.classes.includes(to);
   const question = `All labels of "${from}" become "${to}". That cannot be undone.`;
   if (merges && !(await is_confirmed(question, "Merge them"))) return;
-  change_own("v1/classes", { of, from, to }, () => tell("renamed"));
+  await change_own("v1/classes", { of, from, to }, () => tell("renamed"));
+  in_order(() => load_project().then(() => choose_model()));
 }
 
 function start_renaming(line, of, from, done) {

@@ -6,19 +6,17 @@ import { has_shares, name_of_result, place_of } from "./applying.js";
 import { $, get_json, make, number } from "./asking.js";
 import { show_count } from "./counting.js";
 import { dropped_files, limit_text, upload, when_chosen } from "./dropping.js";
+import { usual_export } from "./export_menu.js";
 import { is_model, open_model } from "./model_actions.js";
-import { objects_of } from "./object_columns.js";
+import { objects_of, threshold_for } from "./object_columns.js";
 import {
   attempt,
   choose_model,
-  class_of,
   colours_of_model,
-  correct,
   has_marks,
   in_order,
-  is_learned,
   item_for,
-  key_of,
+  load_images,
   load_project,
   name_of_model,
   on,
@@ -39,11 +37,11 @@ import {
   start_result_options,
   with_remedy,
 } from "./result_options.js";
-import { show_answers } from "./result_table.js";
+import { class_given, needs_check, review_open_ones, show_answers } from "./result_table.js";
 import { use_table } from "./study_view.js";
 import { running, start_task } from "./task.js";
 import { by_threshold } from "./threshold.js";
-import { accuracy_text, beside_map, grade_text } from "./verdict.js";
+import { accuracy_text, beside_map, headline_of } from "./verdict.js";
 import { is_shown, place, show_view } from "./views.js";
 import {
   command_details,
@@ -117,17 +115,16 @@ function mapped_areas({ classes, images }, left_out = []) {
   }));
 }
 
-// A review counts in place of the prediction.
+// The class that a person has given counts in place of the prediction.
 function show_counts() {
   const { items, of_pixels, of_groups, colour_of, model } = shown;
-  const reviewed = (item) => (item.review?.has_label ? undefined : item.review?.given()?.class);
-  const doubtful = items.filter((item) => item.check && !item.review?.has_label && !reviewed(item));
+  const doubtful = items.filter(needs_check);
   $("found-title").textContent =
     `${count_of(items.length, of_groups ? "specimen" : "image")}, ` +
     `${of_pixels ? "measured" : "classified"}${shown.regions ? " in drawn regions" : ""} by ` +
     name_of_model(project.models.find((one) => one.number === model) ?? { number: model }) +
     (doubtful.length ? `; ${doubtful.length} to check` : "");
-  const classes = sorted_into(of_pixels ? [] : items, (item) => reviewed(item) ?? item.class);
+  const classes = sorted_into(of_pixels ? [] : items, (item) => class_given(item) ?? item.class);
   const counts = [...classes].map(([name, own]) => [name, own.length]);
   for (const name of Object.keys(items[0]?.counts ?? {}))
     counts.push([name, items.reduce((sum, item) => sum + item.counts[name], 0)]);
@@ -135,7 +132,10 @@ function show_counts() {
     ...counts.map(([name, count]) =>
       make("span", {}, swatch(colour_of(name)), `${name}: ${number(count)}`),
     ),
-    !of_pixels && items.some(reviewed) ? make("span", { class: "soft" }, "with your reviews") : "",
+    items[0]?.positive === undefined
+      ? ""
+      : make("span", {}, `positive: ${number(items.reduce((sum, one) => sum + one.positive, 0))}`),
+    items.some(class_given) ? make("span", { class: "soft" }, "with your labels and reviews") : "",
   );
 }
 
@@ -147,31 +147,32 @@ async function add_reviews(items, result, classes) {
     in_order(async () => {
       reviews = await send(path, { json: { reviews: [{ image, class: name, new: is_new }] } });
       await load_project();
+      if (reviews[image]?.is_label) await load_images();
       if (shown) show_counts();
       tell("progress");
     });
-  const labelled = new Map(
-    project.listing.images.filter(is_learned).map((entry) => [key_of(entry), entry]),
-  );
   // Further classes follow those of the model, and keep their keys.
-  const known = new Set(classes);
+  const known = new Set([...classes, ...Object.values(reviews).map((one) => one.class)]);
   for (const item of items) {
-    const entry = item.folder && labelled.get(key_of({ folder: item.folder, name: item.image }));
-    const review = () => (Object.hasOwn(reviews, item.image) ? reviews[item.image] : undefined);
-    const given = () => (entry ? { class: class_of(entry) } : review());
-    const note_class = () => given()?.class && known.add(given().class);
-    note_class();
+    const given = () => (Object.hasOwn(reviews, item.image) ? reviews[item.image] : undefined);
     item.review = {
       classes: () => [...known],
-      has_label: Boolean(entry),
+      has_label: Boolean(given()?.is_label),
       given,
       async store(name, is_new) {
-        if (!entry) await store(item.image, name, is_new || !classes.includes(name));
-        else if (name && name !== class_of(entry)) await correct(entry, name);
-        note_class();
+        if (name || !given()?.is_label) await store(item.image, name, is_new);
+        if (given()) known.add(given().class);
       },
     };
   }
+}
+
+// Gives each item the number of its objects above the project's threshold, if that applies.
+async function count_positives(items, result, columns = []) {
+  const positive = threshold_for(columns);
+  const { images } = positive ? await objects_of(result, positive.column) : {};
+  const is_above = (value) => value !== null && value > positive.above;
+  for (const item of items) item.positive = positive && (images[item.image] ?? []).filter(is_above).length;
 }
 
 async function rename_result() {
@@ -184,7 +185,8 @@ async function rename_result() {
 
 async function remove_result() {
   const images = shown.upload
-    ? "Its dropped images are deleted too, unless you have reviewed or painted on some."
+    ? "Its dropped images are deleted too, unless you have reviewed or painted on some. " +
+      "Reviews stay, and are listed under Images."
     : "The images stay.";
   const question =
     `Delete this ` + `result${shown.of_pixels ? ", with its counted points" : ""}? ${images}`;
@@ -220,6 +222,8 @@ function show_model() {
   $("cannot-classify").hidden = Boolean(model);
   $("drop").hidden = $("with-model").parentElement.hidden = $("model-grade").hidden = !model;
   $("draw-regions").hidden = !model;
+  const place_of_drop = $(shown ? "drop-beside" : "drop-instead");
+  if (!place_of_drop.contains($("drop"))) place_of_drop.append($("drop"));
   show_options(shown);
   $("with-model").replaceChildren(
     ...models
@@ -228,7 +232,7 @@ function show_model() {
   );
   if (!model) return;
   $("with-model").value = model.number;
-  $("model-grade").textContent = grade_text(with_notices(model).verdict);
+  $("model-grade").textContent = headline_of(with_notices(model).verdict);
   $("model-grade").dataset.grade = model.grade ?? "unknown";
   $("drop-limit").textContent =
     `Files of up to ${limit_text()} are copied. Folders among your images are read in place.`;
@@ -240,7 +244,7 @@ function show_model() {
 
 function show_notes({ hidden, regions }, record) {
   const found = with_notices(record);
-  const { warnings, notes, images } = found;
+  const { warnings, notes } = found;
   const is_meant = ({ image }) => !regions || regions[image] || regions[item_for(image, {}).file];
   const left_out = found.left_out.filter(is_meant);
   const lacking = left_out
@@ -251,17 +255,14 @@ function show_notes({ hidden, regions }, record) {
   const passed = hidden ? [`${count_of(hidden, "hidden file")} passed over`] : [];
   const others = found.left_out.length - left_out.length;
   if (others) passed.push(`${count_of(others, "image")} without a region left out`);
-  if (images.every((row) => row.check) && images.some((row) => !(row.unfamiliar > 1)))
-    passed.push(
-      "the model's test was too small or too weak to call any of these answers sure; " +
-        "the least sure come first",
-    );
-  // The page has its own words for the first and a button for the second, and knows the masks.
+  // The page has a button for the first, and knows the masks.
   const is_needless = ({ kind }) =>
-    ["all_doubtful", "drawn_points"].includes(kind) || (kind === "ignored_masks" && has_marks());
+    kind === "drawn_points" || (kind === "ignored_masks" && has_marks());
   const plain = (texts) => texts.filter((text) => !is_needless(text)).map(with_remedy);
-  $("found-notes").replaceChildren(
+  $("found-warnings").replaceChildren(
     ...[...lacking, ...plain(warnings)].map((parts) => make("li", { class: "bad" }, ...parts)),
+  );
+  $("found-notes").replaceChildren(
     ...plain([...notes, ...passed]).map((parts) => make("li", {}, ...parts)),
   );
 }
@@ -272,6 +273,7 @@ export async function choose_result(wanted = Number(remembered("result"))) {
   if (!result) {
     shown = project.result = null;
     $("found").hidden = true;
+    show_model();
     return tell("progress");
   }
   remember("result", result.number);
@@ -297,15 +299,17 @@ export async function choose_result(wanted = Number(remembered("result"))) {
     judged: of_pixels && (() => beside_map(made, judged?.verdict)),
     result,
   }));
-  const is_as_in_training = !result.regions && !result.reading && !result.tile;
-  if (made?.unit === "image" && is_as_in_training && items.every(({ page, box }) => !page && !box))
+  if ((await get_json(`v1/results/${result.number}`)).can_review)
     await add_reviews(items, result, classes);
+  await count_positives(items, result, columns);
+  if (Number(remembered("result")) !== result.number) return;
   shown = project.result = { ...result, items, of_pixels, of_groups, colour_of, columns };
   $("found").hidden = false;
   $("result-name").value = name_of_result(result);
   $("review").hidden = !items[0]?.review;
   $("found-count").hidden = !of_pixels || Boolean(columns);
   $("found-objects").hidden = !columns;
+  Object.assign($("save-table"), usual_export());
   $("fractions-title").textContent =
     `Area fractions of ${result.regions ? "the drawn regions" : "all these images"}`;
   show_counts();
@@ -348,7 +352,8 @@ function start_dropping() {
     await loaded;
     const is_table = files.length === 1 && /\.(csv|tsv|xlsx)$/i.test(files[0].name);
     if (is_shown("study") && is_table) return use_table(files);
-    if (project.shared && !is_shown("classify") && !is_shown("study") && !is_model(files)) {
+    const adds = project.shared ? !is_shown("classify") && !is_shown("study") : is_shown("images");
+    if (adds && !is_model(files)) {
       if (!is_shown("start")) show_view("images");
       return add_images(files);
     }
@@ -375,8 +380,19 @@ export function start_classify_view() {
   $("draw-regions").onclick = () => attempt(() => take_images(same_images(), true));
   $("remove-result").onclick = () => attempt(remove_result);
   $("result-name").onchange = () => attempt(rename_result);
-  $("review").onclick = () => $("answers").querySelector(".thumbnail").click();
+  $("review").onclick = review_open_ones;
   start_result_options();
+  // Labels, names and the threshold may have changed since the result was shown.
+  let is_stale = false;
+  const refresh = () => {
+    if (!is_stale || !is_shown("classify")) return;
+    is_stale = false;
+    in_order(choose_result);
+  };
+  for (const what of ["corrections", "own", "renamed", "reviews", "threshold"])
+    on(what, () => (is_stale = Boolean(shown)));
+  on("images", () => (is_stale ||= Boolean(shown) && !is_shown("classify")));
+  for (const what of ["view", "threshold"]) on(what, refresh);
   on("view", () => is_shown("classify") && show_model());
   $("with-model").onchange = () => attempt(() => choose_model(Number($("with-model").value)));
   on("model", show_model);

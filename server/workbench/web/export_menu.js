@@ -42,18 +42,17 @@ function entries_of_result(result) {
   const query = `?result=${number}`;
   const { folder, recipe } = project.settings;
   const has_specimens = result.suits_studies && result.folder === folder && recipe.group;
-  const maps = (kind) => ({
-    name: `${kind}-${number}.zip`,
-    href: has_maps
-      ? `${project.files}${kind}.zip${query}`
-      : () => `${project.files}${kind}.zip${query}`,
-    task: !has_maps && { form: "maps", result: number },
-  });
+  const can_redraw = project.models.some((one) => one.number === result.model);
+  const maps = (kind, is_old = false) => {
+    const href = `${project.files}${kind}.zip${query}`;
+    const task = (!has_maps || is_old) && { form: "maps", result: number };
+    return { name: `${kind}-${number}.zip`, href: task ? () => href : href, task };
+  };
   return [
     {
       id: "table",
       title: of_pixels ? `${figures} of each image` : "Classes and probabilities",
-      about: `A CSV table, with ${of_pixels ? "a row for each" : "your reviews"}.`,
+      about: `A CSV table, with ${of_pixels ? "a row for each" : "your labels and reviews"}.`,
       href: `${project.files}classes.csv${query}`,
       name: `${has_objects ? "counts" : of_pixels ? "areas" : "classes"}-${number}.csv`,
     },
@@ -61,7 +60,7 @@ function entries_of_result(result) {
       id: "objects",
       title: "Each object",
       about: "A CSV table with its size, its shape and its levels in every channel.",
-      href: work_file(`results/${number}/objects.csv`),
+      href: `${project.files}objects.csv${query}`,
       name: `objects-${number}.csv`,
     },
     has_points && {
@@ -100,7 +99,7 @@ function entries_of_result(result) {
       id: "overlays",
       title: "Overlays",
       about: "With a legend, and a scale bar if the scale is known.",
-      ...maps("overlays"),
+      ...maps("overlays", result.has_old_legends && can_redraw),
     },
     !of_groups && {
       id: "outlines",
@@ -120,23 +119,25 @@ function entries_of_result(result) {
 }
 
 function entries_of_labels() {
-  const table = (id, title, path) => ({
+  const table = (id, title, name, href = work_file(name)) => ({
     id,
     title,
     about:
       project.shared && id !== "proposals"
         ? "A CSV table with the author of each."
         : "A CSV table.",
-    href: work_file(path),
-    name: path.split("/").at(-1),
+    href,
+    name,
   });
   const has_corrections =
     project.settings.own !== "images" && Object.keys(project.corrections).length > 0;
   return [
     own.labels.size > 0 && table("sorted", "Your labels", "sorted.csv"),
-    own.has_proposals && table("proposals", "Labels and proposals", "labelling/sort/proposals.csv"),
+    own.labels.size > 0 &&
+      own.sort.has_proposals &&
+      table("proposals", "Labels and proposals", "proposals.csv", `${project.files}proposals.csv`),
     has_corrections && table("corrections", "Corrected labels", "corrections.csv"),
-    project.reviews && table("reviewed", "Reviewed predictions", "reviewed.csv"),
+    project.reviewed.length > 0 && table("reviewed", "Reviewed predictions", "reviewed.csv"),
   ];
 }
 
@@ -202,18 +203,30 @@ function entries_of_model(model) {
   ];
 }
 
-function section(title, entries) {
+// The `href` and the `download` of a link to the table of the result that is shown.
+export function usual_export() {
+  const [{ href, name }] = entries_of_result(project.result);
+  return { href, download: file_name(`${project.name}-${name}`) };
+}
+
+// Only the first `usual` entries are in view at once.
+function section(title, entries, usual = 1) {
   const items = entries.filter((entry) => entry).map(element_of);
-  return items.length ? [make("h3", {}, title), make("ul", { class: "exports" }, ...items)] : [];
+  const list = (some) => make("ul", { class: "exports" }, ...some);
+  const rest = items.splice(usual);
+  const summary = make("summary", {}, `${rest.length} more`);
+  if (!items.length) return [];
+  return [make("h3", {}, title), list(items), rest.length ? make("details", {}, summary, list(rest)) : ""];
 }
 
 function open_menu() {
   const { model } = project;
+  const choices = $("bits-choice");
   $("export-lists").replaceChildren(
     make(
       "div",
       {},
-      ...section("Study", entries_of_study()),
+      ...section("Study", entries_of_study(), 2),
       ...section("Results", entries_of_result(project.result)),
       ...section("Labels", entries_of_labels()),
     ),
@@ -221,10 +234,11 @@ function open_menu() {
       "div",
       {},
       ...section(model ? name_of_model(model) : "Model", entries_of_model(model)),
-      $("bits-choice"),
     ),
   );
-  $("bits-choice").hidden = !model;
+  const column = $("export-lists").lastElementChild;
+  (column.querySelector("details") ?? column).append(choices);
+  choices.hidden = !model;
   $("exports").showModal();
 }
 

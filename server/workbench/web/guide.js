@@ -15,7 +15,7 @@ import { answers_for_task } from "./label_controls.js";
 import { train } from "./model_actions.js";
 import { staleness } from "./model_view.js";
 import { are_means, threshold_for } from "./object_columns.js";
-import { has_new_strokes, own } from "./own_labels.js";
+import { change_own, has_new_strokes, has_small_sample, is_background, own } from "./own_labels.js";
 import {
   attempt,
   choose_model,
@@ -75,7 +75,7 @@ function lack_of_labels() {
       text: `Label more images of ${some_of(rare)}; about eight each are good.`,
       is_advice: true,
     };
-  if (!left) return undefined;
+  if (!left || has_small_sample()) return undefined;
   const text = `To judge every class, label ${count_of(left, "more image")} of the random sample.`;
   return { text, is_advice: true, action: !is_open && ["Label the random sample", show_sample] };
 }
@@ -86,6 +86,11 @@ function lack_of_strokes() {
   const open = () => $("paint-sheet").querySelector(".thumbnail")?.click();
   const first =
     place.task === "count" ? "a few objects and some background" : "strokes of two classes or more";
+  if (place.task === "count" && classes.length && !classes.some(is_background))
+    return {
+      text: "Objects are found against a class that is named background.",
+      action: ["Add that class", () => change_own("v1/classes", { of: "pixels", to: "background" })],
+    };
   if (classes.length < 2 || !painted.length)
     return { text: `Paint ${first}.`, action: ["Open an image", open] };
   const left = Math.min(LEAST_PAINTED, own.images.length) - painted.length;
@@ -122,7 +127,7 @@ function lack_of_objects({ columns, objects, least_area = 0 }) {
     return { text: "The smallest object has changed.", action: ["Count again", press("again")] };
   const seen = project.model.settings.recipe.channels;
   const has_marker = seen && `${seen}`.split(",").length < columns.filter(are_means).length;
-  if (!has_marker || threshold_for(columns)) return undefined;
+  if (!(has_marker || project.settings.positive) || threshold_for(columns)) return undefined;
   return {
     text: "Check the outlines. Then say which objects are positive.",
     is_advice: true,

@@ -122,7 +122,7 @@ const TEXTS = {
     that is unlike the training images.
 
     You can confirm or correct each prediction. The next training learns from these images, but is
-    not tested on them, because you have seen the prediction. Export saves the table.
+    not tested on them, because you have seen the prediction. Save the table has your classes too.
 
     Review one by one shows each image large. Space confirms its prediction, and a number gives it
     that class. You can also type a class that the model does not know yet.`,

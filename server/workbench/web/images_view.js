@@ -10,22 +10,26 @@ import {
   class_of,
   colour_of,
   has_marks,
+  in_order,
   is_learned,
   item_for,
   key_of,
+  load_project,
   on,
   project,
+  send,
+  tell,
 } from "./project.js";
 import { with_notices } from "./records.js";
 import { view_items } from "./viewer.js";
 import { is_shown, place, show_view, unit_of_task } from "./views.js";
-import { count_of, list_button, refill, some_of, sorted_into, swatch } from "./words.js";
+import { button, count_of, list_button, refill, some_of, sorted_into, swatch } from "./words.js";
 
 const FEW = 10; // images of a class
 
 const NO_CLASS = /^(new|train|val|test|unknown|unlabell?ed|unsorted|todo)$/i;
 
-let chosen = { kind: "all" }; // or "class" with its `name`, "corrected", "copies" or "left out"
+let chosen = { kind: "all" }; // or "class" with its `name`, "corrected", "copies" and so on
 let classes = new Map();
 let findings = []; // of the survey of the pixels
 
@@ -128,6 +132,8 @@ function show_lists() {
       filter_button({ kind: "all" }, "All images", number(all_items().length)),
       corrected().length > 0 &&
         filter_button({ kind: "corrected" }, "Corrected", number(corrected().length)),
+      project.reviewed.length > 0 &&
+        filter_button({ kind: "reviewed" }, "Reviewed predictions", number(project.reviewed.length)),
       copies?.length > 0 && filter_button({ kind: "copies" }, "Copies", number(copies.length)),
       left_out().length > 0 &&
         filter_button({ kind: "left out" }, "Left out", number(left_out().length)),
@@ -190,6 +196,13 @@ function show_notes() {
   );
 }
 
+const take_back = ({ path }) =>
+  in_order(async () => {
+    await send(`v1/reviews?${new URLSearchParams({ path })}`, { method: "DELETE" });
+    await load_project();
+    tell("reviews");
+  });
+
 function image_card(items, index) {
   const item = items[index];
   const name = item.entry && !unit_of_task() && class_of(item.entry);
@@ -202,6 +215,8 @@ function image_card(items, index) {
     item.group && item.group !== item.file && `specimen ${item.group}`,
     author && `labelled by ${author}`,
     item.reason && make("span", { class: "reason" }, item.reason),
+    item.path && make("span", {}, swatch(colour_of(item.class)), item.class),
+    item.path && button({ class: "take-back" }, () => take_back(item), "Take the review back"),
   );
 }
 
@@ -222,6 +237,11 @@ function chosen_items() {
   const { images } = project.listing;
   if (chosen.kind === "class") return [`of ${chosen.name}`, classes.get(chosen.name) ?? []];
   if (chosen.kind === "corrected") return ["that you have corrected", corrected()];
+  if (chosen.kind === "reviewed")
+    return [
+      "whose review the training learns",
+      project.reviewed.map((one) => ({ ...one, name: one.file })),
+    ];
   if (chosen.kind === "left out") return ["left out", left_out()];
   if (ignores_classes()) return ["", all_items()];
   if (has_marks()) return ["with masks or outlines", images];
@@ -267,7 +287,7 @@ export function show_copies() {
 
 export function start_images_view() {
   on("images", survey);
-  for (const what of ["images", "corrections", "model", "own", "view"])
+  for (const what of ["images", "corrections", "model", "own", "reviews", "view"])
     on(what, () => show($("sheet").childElementCount));
   $("find").oninput = () => show();
 }

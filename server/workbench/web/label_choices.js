@@ -6,6 +6,7 @@ import { count_of, some_of, sorted_into } from "./words.js";
 
 const FOLDERS = ["Top folder", "Subfolder", "Third-level folder", "Fourth-level folder"],
   PARTS = [0, 1, 2, 3, 4];
+const PLACES = ["First", "Second", "Third", "Fourth", "Fifth"];
 const WORD = "[^-_. /]+",
   GAP = "[-_. ]";
 
@@ -52,8 +53,8 @@ function path_choices(names, role, most) {
     ...FOLDERS.map((title, level) => ["Folders", title, in_folder(level, role)]),
     ...(depths.size > 1 ? [["Folders", "Innermost folder", `(?P<${role}>[^/]+)/[^/]*$`]] : []),
     ...(role === "group" ? [["Folders", "Whole path of folders", "^(?P<group>.+)/[^/]*$"]] : []),
-    ...PARTS.map((part) => ["Names", `Word ${part + 1}`, in_name(part, part, role)]),
-    ...starts.map((to) => ["Names", `Words 1 to ${to + 1}`, in_name(0, to, role)]),
+    ...PARTS.map((part) => ["Names", `${PLACES[part]} word`, in_name(part, part, role)]),
+    ...starts.map((to) => ["Names", `First ${to + 1} words`, in_name(0, to, role)]),
   ]
     .map((parts) => path_choice(...parts, names, most))
     .filter((choice) => choice);

@@ -29,13 +29,21 @@ function show({ person, projects, queue }) {
   $("projects").replaceChildren(...projects.map(card_of));
 }
 
+let is_creating = false;
 $("new-project").onsubmit = (event) => {
   event.preventDefault();
+  if (is_creating) return;
+  is_creating = true;
   attempt(async () => {
-    const { project } = await send("/v1/projects", { json: { name: $("new-name").value } });
+    const json = { name: $("new-name").value };
+    const { project } = await send("/v1/projects", { json }).catch((error) => {
+      is_creating = false;
+      throw error;
+    });
     location.assign(`/projects/${project}/`);
   });
 };
+addEventListener("pageshow", () => (is_creating = false)); // after Back
 
 $("leave").onclick = () =>
   attempt(async () => {

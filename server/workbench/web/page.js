@@ -123,4 +123,8 @@ async function start() {
   }
 }
 
-attempt(start);
+// The second click of a double click would press whatever the main button has become.
+const is_repeated = ({ detail, target }) => detail > 1 && target.closest("#onward");
+addEventListener("click", (event) => is_repeated(event) && event.stopPropagation(), true);
+
+attempt(start).then(() => ($("load").textContent = "")); // also if the project is gone

@@ -4,7 +4,7 @@
 import { $, get_json, make } from "./asking.js";
 import { card, show_growing } from "./cards.js";
 import { note_items } from "./notices.js";
-import { change_own, is_background, note_on_replacing, own, own_item } from "./own_labels.js";
+import { change_own, note_on_replacing, own, own_item } from "./own_labels.js";
 import { start_painting } from "./painting.js";
 import { address, has_marks, key_of, on, project } from "./project.js";
 import { suit_settings } from "./start_view.js";
@@ -94,13 +94,12 @@ function show() {
   show_growing($("paint-sheet"), items, card_of, $("paint-sheet").childElementCount);
 }
 
-// Counting needs no names, so its two classes are there at once.
+// Counting needs no names, so a project without classes gets its two at once.
 function add_usual_classes() {
   if (place.task !== "count" || !is_shown("paint") || !own.paint) return;
   suit_settings(place.task);
-  const { classes } = own.paint;
-  const names = [classes.length ? "" : "object", classes.some(is_background) ? "" : "background"];
-  for (const to of names.filter((name) => name)) change_own("v1/classes", { of: "pixels", to });
+  if (own.paint.classes.length) return;
+  for (const to of ["object", "background"]) change_own("v1/classes", { of: "pixels", to });
 }
 
 export function start_paint_view() {

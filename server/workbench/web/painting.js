@@ -247,7 +247,10 @@ async function end() {
   });
   if (is_stored && shown?.item === item && is_slide() && stroke.class !== ERASER)
     return void lines.push(line);
-  if (shown) await show_strokes().catch(say_in_viewer);
+  $("viewer-problem").textContent = is_stored
+    ? ""
+    : `This stroke was not saved, so draw it again. ${$("problem").textContent}`;
+  if (shown && is_stored) await show_strokes().catch(say_in_viewer);
   line.remove();
 }
 

@@ -10,8 +10,9 @@ import { with_notices } from "./records.js";
 // `result`.
 export const project = { listing: null, by_name: new Map(), model: null, result: null };
 
-// "images", "corrections", "own", "renamed", "models", "model", "results", "view", "name", "task",
-// "queue", "removal", or "progress" for any other change of what a step lacks.
+// "images", "corrections", "own", "renamed", "reviews", "threshold", "models", "model", "results",
+// "view", "name", "task", "queue", "removal", or "progress" for any other change of what a step
+// lacks.
 const changes = new EventTarget();
 export const on = (what, listener) => changes.addEventListener(what, () => listener());
 export const tell = (what) => changes.dispatchEvent(new Event(what));
@@ -40,7 +41,7 @@ export async function send(path, { method = "POST", json = {}, body, signal } = 
 const NO_ANSWER = is_in_laboratory
   ? "The server does not answer. Try again in a moment; all that was shown as saved is kept."
   : "The workbench does not answer. If it has ended, start it again and open " +
-    "its new address; nothing is lost.";
+    "its new address. All that was shown as saved is kept.";
 
 // What to tell a person about an error of a request.
 export function text_of_error(error) {

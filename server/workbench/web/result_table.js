@@ -11,8 +11,11 @@ import { view_items } from "./viewer.js";
 import { area_text, button, by_numbers, option, percent, refill, swatch } from "./words.js";
 
 let order = null; // the `title` of a column, and a `sign`
+let listed = []; // the items, in that order
 
 const is_unfamiliar = ({ unfamiliar }) => unfamiliar > 1;
+export const class_given = (item) => item.review?.given()?.class;
+export const needs_check = (item) => Boolean(item.check) && !class_given(item);
 
 const shares_of = (item) =>
   Object.entries(item.shares)
@@ -35,16 +38,13 @@ function review_control(item) {
     ...classes().map((name) => option(name, text_of(name))),
   );
   const confirm = button({ title: `Confirm ${item.class}` }, () => take(item.class), "Confirm");
-  const author = make("span", { class: "soft" });
-  function show() {
-    const { class: name = "", by } = given() ?? {};
-    select.value = name;
-    confirm.disabled = Boolean(name);
-    author.textContent = by ? `by ${by}` : "";
-  }
-  const take = (name) => store(name || null).then(show);
+  const { class: name = "", by } = given() ?? {};
+  select.value = name;
+  confirm.disabled = Boolean(name);
+  // The rows keep their places, so that none moves under the pointer.
+  const take = (chosen) => store(chosen || null).then(() => show_rows($("answers").tBodies[0].rows.length));
   select.onchange = () => take(select.value);
-  show();
+  const author = make("span", { class: "soft" }, by ? `by ${by}` : "");
   return make("span", { class: "buttons review" }, confirm, select, author);
 }
 
@@ -62,7 +62,14 @@ function area_columns(items) {
         ({ [key]: { [name]: value } }) =>
           make("td", { class: "figure" }, value === null ? "–" : text_of(value)),
       ]);
-  if (items[0]?.counts) return columns("counts", "count", number);
+  const positive = [
+    "Positive, count",
+    "positive",
+    (item) => item.positive,
+    (item) => make("td", { class: "figure" }, number(item.positive)),
+  ];
+  if (items[0]?.counts)
+    return [...columns("counts", "count", number), ...(items[0].positive >= 0 ? [positive] : [])];
   return [
     ...columns("shares", "area fraction", (share) => `${(100 * share).toFixed(1)}\u00a0%`),
     ...columns("um2", "area", (area) => area_text(area, null, largest)),
@@ -70,10 +77,15 @@ function area_columns(items) {
 }
 
 function check_cell(item) {
-  if (is_unfamiliar(item)) return make("td", { class: "bad" }, "yes: unlike the training images");
-  if (item.review?.has_label) return make("td", { class: "soft" }, "no");
-  if (item.check) return make("td", {}, "yes: unsure");
-  return make("td", { class: "soft" }, item.check === null ? "not known" : "no");
+  if (!needs_check(item))
+    return make("td", { class: "soft" }, item.check === null && !class_given(item) ? "–" : "no");
+  return make("td", {}, is_unfamiliar(item) ? "yes: unlike the training images" : "yes: unsure");
+}
+
+function class_cell(item) {
+  const name = class_given(item) ?? item.class;
+  const note = name === item.class ? "" : make("span", { class: "soft" }, ` (model: ${item.class})`);
+  return make("td", {}, swatch(item.colour_of(name)), name, note);
 }
 
 // A column has a title, the key of an item that it needs, a value to sort by, and a cell.
@@ -82,15 +94,14 @@ const COLUMNS = [
   [
     "Check it",
     "class",
-    (item) =>
-      item.probability - 2 * is_unfamiliar(item) - Boolean(item.check && !item.review?.has_label),
+    (item) => item.probability - needs_check(item) * (1 + is_unfamiliar(item)) + Boolean(class_given(item)),
     check_cell,
   ],
   [
     "Class",
     "class",
-    (item) => item.class,
-    (item) => make("td", {}, swatch(item.colour_of(item.class)), item.class),
+    (item) => class_given(item) ?? item.class,
+    class_cell,
   ],
   [
     "Probability",
@@ -104,7 +115,7 @@ const COLUMNS = [
     (item) => -(item.unfamiliar ?? 0),
     (item) =>
       is_unfamiliar(item)
-        ? make("td", { class: "bad" }, "yes")
+        ? make("td", {}, "yes")
         : make("td", { class: "soft" }, item.unfamiliar === null ? "not known" : "no"),
   ],
   [
@@ -135,7 +146,7 @@ function about(item) {
   return [
     item.class && make("p", {}, make("b", {}, item.class), probability()),
     is_unfamiliar(item) &&
-      make("p", { class: "bad" }, "It is unlike the training images; do not trust its result."),
+      make("p", { class: "bad" }, "It is unlike the training images; check its result."),
     item.class &&
       make(
         "p",
@@ -151,28 +162,42 @@ function about(item) {
   ].filter((part) => part);
 }
 
-function row_of(items, index, columns) {
-  const item = items[index];
-  const open = () => {
-    const show_reviews = () => show_answers(items, $("answers").tBodies[0].childElementCount);
-    view_items(
-      items.map((one) => ({ ...one, about: () => about(one) })),
-      index,
-      item.review ? { ...reviewing, close: show_reviews } : null,
-    );
-  };
-  return make(
-    "tr",
-    {},
-    make("td", {}, item.outlines ? thumbnail(item, open) : ""),
-    ...columns.map(([, , , cell_of]) => cell_of(item)),
+function open(index) {
+  const close = () => show_answers(listed, $("answers").tBodies[0].rows.length);
+  view_items(
+    listed.map((one) => ({ ...one, about: () => about(one) })),
+    index,
+    listed[index].review ? { ...reviewing, close } : null,
   );
+}
+
+// It begins at the first image to which nobody has given a class.
+export const review_open_ones = () => open(Math.max(0, listed.findIndex((one) => !class_given(one))));
+
+function columns_of(items) {
+  const columns = COLUMNS.filter(([, key]) => items[0]?.[key] !== undefined);
+  return [...columns, ...area_columns(items)];
+}
+
+function show_rows(count) {
+  const columns = columns_of(listed);
+  const row_of = (item, index) =>
+    make(
+      "tr",
+      {},
+      make("td", {}, item.outlines ? thumbnail(item, () => open(index)) : ""),
+      ...columns.map(([, , , cell_of]) => cell_of(item)),
+    );
+  const body = $("answers").tBodies[0] ?? $("answers").createTBody();
+  const controls = () => [...body.querySelectorAll("button, select")];
+  const focused = controls().indexOf(document.activeElement);
+  show_growing(body, listed, row_of, count);
+  controls()[focused]?.focus();
 }
 
 // Items as the viewer takes them, with the keys of `fragtrain predict --json`.
 export function show_answers(items, count = undefined) {
-  const columns = COLUMNS.filter(([, key]) => items[0]?.[key] !== undefined);
-  columns.push(...area_columns(items));
+  const columns = columns_of(items);
   $("answers").classList.toggle("maps", Boolean(items[0]?.pixels));
   const named = (wanted) => columns.find(([title]) => title === wanted);
   const chosen = named(order?.title);
@@ -180,7 +205,7 @@ export function show_answers(items, count = undefined) {
     chosen ?? named("Check it") ?? named("Unlike the training images") ?? COLUMNS[0];
   const sign = chosen ? order.sign : 1;
   const compare = (a, b) => (typeof a === "string" ? by_numbers(a, b) : a - b);
-  const sorted = [...items].sort((a, b) => sign * compare(value_of(a), value_of(b)));
+  listed = items.toSorted((a, b) => sign * compare(value_of(a), value_of(b)));
   const titles = columns.map(([title]) => {
     const own = title === first ? sign : 0;
     const sort = () => {
@@ -202,10 +227,5 @@ export function show_answers(items, count = undefined) {
       ...titles,
     ),
   ]);
-  show_growing(
-    $("answers").tBodies[0] ?? $("answers").createTBody(),
-    sorted,
-    (_, i) => row_of(sorted, i, columns),
-    count,
-  );
+  show_rows(count);
 }

@@ -12,8 +12,8 @@ let shown = null, // the item, with its `review` as in result_table.js
 export const review_text = (item, name) =>
   name ? `${name === item.class ? "Confirmed" : "Corrected"}: ${name}` : "Not reviewed";
 
-// Space never lets a prediction replace a label of the training.
-const confirmed = () => (shown.review.has_label ? shown.review.given() : shown).class;
+// Space never lets a prediction replace the class that a person has given.
+const confirmed = () => (shown.review.given() ?? shown).class;
 
 // A key that comes before the next image is shown is dropped, because that image was not seen.
 async function answer(name, is_new = false) {
@@ -40,7 +40,7 @@ function show_review() {
     ? `This training image is labelled ${current}. Another class replaces that label.`
     : review_text(shown, current);
   refill($("review-classes"), [
-    line(confirmed(), has_label ? "Keep it" : "Confirm the prediction", make("kbd", {}, "Space")),
+    line(confirmed(), current ? "Keep it" : "Confirm the prediction", make("kbd", {}, "Space")),
     ...classes().map((name, i) => line(name, name, key_mark(i), swatch(shown.colour_of(name)))),
     has_label ? "" : line(null, "Take the review back", make("kbd", {}, "Del")),
   ]);

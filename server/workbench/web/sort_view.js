@@ -11,11 +11,12 @@ import {
   SMALL_SAMPLE,
   change_own,
   has_small_sample,
+  load_own,
   note_on_replacing,
   own,
   own_item,
 } from "./own_labels.js";
-import { colour_of, key_of, on, project, tell } from "./project.js";
+import { class_of, colour_of, correct, key_of, on, project, tell } from "./project.js";
 import { selectable_sheet } from "./selection.js";
 import { view_items } from "./viewer.js";
 import { is_shown, show_view } from "./views.js";
@@ -42,7 +43,7 @@ let is_current = false; // it knows all labels
 // Its `kind`, a `name`, and the `names` of its images if they do not follow from the labels.
 let chosen = { kind: "next" };
 let sheet, map, show_classes, ask;
-const undone = []; // lists of changes that take back the last ones
+const undone = []; // functions that take back the last changes, and return whether they could
 
 const label_of = ({ name }) => own.labels.get(name);
 const proposal_of = (item) => (label_of(item) ? undefined : item.proposed);
@@ -201,7 +202,6 @@ function show(keeps) {
   show_classes(own.sort.classes.map((name) => [name, number(counts.get(name)?.length ?? 0)]));
   show_notes();
   $("sort-saved").textContent = `${count_of(own.labels.size, "label")} saved`;
-  own.has_proposals = Boolean(sorting && own.labels.size);
   $("sort-work").hidden = !sorting;
   if (!sorting) return;
   const [title, hint, items] = chosen_list();
@@ -255,6 +255,13 @@ async function store(rows) {
   return stored === rows.length;
 }
 
+// The same for pairs of an image with a class of its own, and its corrected class.
+async function store_corrections(pairs) {
+  for (const [entry, name] of pairs) await correct(entry, name);
+  await load_own();
+  return pairs.every(([entry, name]) => class_of(entry) === name);
+}
+
 // `name_of` gives the class of each selected item, or nothing. A key that comes before the last
 // label is stored is meant for the next image, unless the person has selected others since.
 function label(name_of, how = "chosen") {
@@ -271,8 +278,13 @@ function label(name_of, how = "chosen") {
       const is_blind = is_sample || label_of(item)?.how === "sample";
       return row_for(item, { class: name_of(item), how: is_blind ? "sample" : how });
     });
-    const is_stored = await store(rows);
-    if (is_stored) undone.push(before);
+    // To leave an image out is no reason to drop the classes that the others have.
+    const entries = items.map(({ name }) => project.by_name.get(name));
+    const corrects =
+      note_on_replacing("images") && rows.every((row, i) => row.class === "" && entries[i]);
+    const earlier = corrects && entries.map((entry) => [entry, class_of(entry)]);
+    const is_stored = await (corrects ? store_corrections(entries.map((entry) => [entry, ""])) : store(rows));
+    if (is_stored) undone.push(() => (corrects ? store_corrections(earlier) : store(before)));
     show_actions();
     if (document.activeElement !== $("sort-new")) sheet.focus(); // its next name may be under way
     return is_stored;
@@ -283,7 +295,7 @@ const accept = () => label(proposal_of, "accepted");
 const leave_out = () => label(() => "");
 const undo = () =>
   in_order_of_keys(async () => {
-    const is_stored = await store(undone.at(-1) ?? []);
+    const is_stored = (await undone.at(-1)?.()) ?? true;
     if (is_stored) undone.pop();
     show_actions();
     return is_stored;

@@ -2,15 +2,14 @@
 //
 // Shows what `fragtrain study` has written. It rounds figures, and computes none.
 import { $, make } from "./asking.js";
-import { capitalised, shown } from "./notices.js";
+import { shown } from "./notices.js";
 import { project, work_file } from "./project.js";
 import { command_details, file_name, option } from "./words.js";
 
-const UNITS = { um: "µm", px: "px", per_mm2: "per mm²", per_megapixel: "per megapixel" };
 const GRADES = { good: "good", corrected: "good", off: "weak" };
 const MAIN_FILES = {
-  "report.html": "Report of the study",
-  "study.xlsx": "All tables for Excel",
+  "report.html": "Save the report",
+  "study.xlsx": "Save the tables for Excel",
   "plot.svg": "Plot",
   "figure.png": "Figure",
   "methods.txt": "Methods",
@@ -21,15 +20,9 @@ export const file_of_study = ({ number }, name) => work_file(`studies/${number}/
 
 const is_share = ({ measure }) => measure.endsWith("share") || measure.startsWith("above_");
 
-// A study of 0.6.0 has no titles, decimals, p-values and captions until it is evaluated again.
-function title_of(measure) {
-  const unit = is_share(measure) ? "%" : UNITS[measure.unit];
-  return measure.title ?? capitalised(measure.name) + (unit ? ` (${unit})` : "");
-}
-
 function figure_text(measure, value) {
   if (value === null) return "–";
-  const digits = measure.decimals ?? 2;
+  const digits = measure.decimals;
   const form = { minimumFractionDigits: digits, maximumFractionDigits: digits };
   return (is_share(measure) ? 100 * value : value).toLocaleString("en", form);
 }
@@ -46,7 +39,7 @@ function show_picture(study, found, file, picture, caption) {
   $(picture).parentElement.hidden = !found.files.includes(file);
   if (found.files.includes(file))
     $(picture).src = `${file_of_study(study, file)}?at=${found.loaded}`;
-  $(caption).textContent = found.captions?.find((one) => one.file === file)?.caption ?? "";
+  $(caption).textContent = found.captions.find((one) => one.file === file)?.caption ?? "";
 }
 
 // The first `names` columns are text.
@@ -77,15 +70,15 @@ function section_of_class({ conditions, differences }, measure) {
     "section",
     {},
     make("h3", {}, measure.class),
-    make("p", grade, make("b", {}, measure.verdict), ` (${measure.reason})`),
     table_of(titles, rows),
+    make("p", grade, make("b", {}, measure.verdict), ` (${measure.reason})`),
   );
 }
 
 function show_measure(study, found) {
   const key = $("study-measure").value;
   const measures = reported(found).filter((one) => one.measure === key);
-  const plot = found.files.find((file) => file === `plot-${key}.svg`) ?? "plot.svg";
+  const plot = found.captions.find((one) => one.measure === key)?.file ?? "plot.svg";
   show_picture(study, found, plot, "study-plot", "study-caption");
   Object.assign($("study-shown-plot"), { href: file_of_study(study, plot), download: plot });
   $("study-classes").replaceChildren(...measures.map((one) => section_of_class(found, one)));
@@ -95,7 +88,7 @@ function show_measure(study, found) {
     ...measures.map((one) => figure_text(one, row.values[found.measures.indexOf(one)])),
   ]);
   $("study-specimens").replaceChildren(
-    make("h3", {}, `${title_of(measures[0])} of each specimen`),
+    make("h3", {}, `${measures[0].title} of each specimen`),
     table_of([...titles, ...measures.map((one) => one.class)], rows, 2),
   );
 }
@@ -114,10 +107,10 @@ export function files_of_study(study, { files }) {
 }
 
 export function show_output(study, found) {
-  const kinds = new Map(reported(found).map((one) => [one.measure, title_of(one)]));
+  const kinds = new Map(reported(found).map((one) => [one.measure, one.title]));
   const before = $("study-measure").value;
   $("study-measure").replaceChildren(...[...kinds].map((pair) => option(...pair)));
-  const first = kinds.has(before) ? before : [...kinds.keys()].find((key) => /^above_/.test(key));
+  const first = [before, found.leading].find((key) => kinds.has(key));
   if (first) $("study-measure").value = first;
   $("study-measure").onchange = () => show_measure(study, found);
   show_measure(study, found);
@@ -129,11 +122,11 @@ export function show_output(study, found) {
   $("study-more-notes").lastElementChild.replaceChildren(
     ...found.notes.map((text) => make("li", {}, shown(text))),
   );
-  $("study-files").replaceChildren(
-    ...files_of_study(study, found).map(({ id, title, about, href, name }) =>
-      make("a", { id, href, download: name, class: title ? "button" : "" }, title ?? about),
-    ),
+  const links = files_of_study(study, found).map(({ id, title, about, href, name }) =>
+    make("a", { id, href, download: name, class: title ? "button" : "" }, title ?? about),
   );
+  $("study-usual").replaceChildren(...links.splice(0, 2));
+  $("study-files").replaceChildren(...links);
   $("study-methods").replaceChildren(
     ...found.methods.split("\n\n").map((text) => make("p", {}, text)),
     command_details(project.work, study.command),

@@ -6,19 +6,21 @@ import { $, make } from "./asking.js";
 import { button, refill } from "./words.js";
 
 export const KEYS_OF_PAPER = ["rename", "order", "report", "axis", "show_images"];
+KEYS_OF_PAPER.push("object_name", "channel_name");
 
 const unless_empty = (list) => (list.length ? list : undefined);
 
-// `key` is a factor, or a level behind its factor. The fields stay, since one has the focus.
-function field_of_name(draft, key, original, touch) {
+// `key` is a factor, a level behind its factor, or a channel, and `list` is the key of the draft
+// that takes its name. The fields stay, since one has the focus.
+function field_of_name(draft, key, original, touch, list = "rename") {
   const is_own = (one) => one.startsWith(`${key}=`);
   const field = make("input", { "aria-label": `Name of ${original}`, placeholder: original });
-  field.value = draft.rename?.find(is_own)?.slice(key.length + 1) ?? original;
+  field.value = draft[list]?.find(is_own)?.slice(key.length + 1) ?? original;
   field.dataset.name = key;
   field.onchange = () => {
     const name = field.value.trim();
     const own = name && name !== original ? [`${key}=${name}`] : [];
-    draft.rename = unless_empty([...(draft.rename ?? []).filter((one) => !is_own(one)), ...own]);
+    draft[list] = unless_empty([...(draft[list] ?? []).filter((one) => !is_own(one)), ...own]);
     $("study-reset").disabled = false;
     touch();
   };
@@ -60,11 +62,14 @@ function tick_of_measure(draft, measure, change) {
 
 // A choice that has made the evaluation fail can still be reset. `change` takes an edit and shows
 // all again, and `touch` only notes one.
-export function show_paper(draft, found, change, touch) {
+export function show_paper(draft, found, channels, change, touch) {
   const { factors = [], measures = [] } = found ?? {};
   $("study-reset").disabled = !KEYS_OF_PAPER.some((key) => draft[key]);
   $("study-reset").onclick = () => change(() => KEYS_OF_PAPER.forEach((key) => delete draft[key]));
   $("study-paper").hidden = !found && $("study-reset").disabled;
   refill($("study-names"), factors.map((one) => fields_of_factor(draft, one, change, touch)));
+  $("study-words").hidden = !channels.length;
+  const line = (name) => make("p", {}, field_of_name(draft, name, name, touch, "channel_name"));
+  refill($("study-channels"), channels.map(line));
   refill($("study-reported"), measures.map((one) => tick_of_measure(draft, one, change)));
 }

@@ -82,7 +82,10 @@ function join(result) {
 function keys_of_task() {
   const within = draft.paired ? draft.within : undefined;
   const keys = Object.fromEntries(KEYS.map((key) => [key, draft[key]]));
-  return { ...keys, within, ...options_of_design(draft, images), ...options_of_objects() };
+  // The server reads the classes that a person has given. Here they only make a study outdated.
+  const given = images.flatMap((one, i) => (one.overruling ? [[i, one.overruling]] : []));
+  const more = { within, given: given.length ? given : undefined };
+  return { ...keys, ...more, ...options_of_design(draft, images), ...options_of_objects() };
 }
 
 // The three usual numbers: the count, the positive share and the levels.
@@ -259,7 +262,8 @@ function show_comparison(assigned) {
   const title_of = (title, i) => option(title, is_read ? found.factors[i].title : title);
   $("study-within").replaceChildren(option("", "Both factors"), ...titles.map(title_of));
   $("study-within").parentElement.hidden = !draft.paired || !titles.length;
-  show_paper(draft, is_read ? found : null, change, touch);
+  const channels = columns.filter(are_means).map((one) => one.slice("mean_".length));
+  show_paper(draft, is_read ? found : null, channels, change, touch);
   const { classes = [], unit } = records[0] ?? {};
   const usual = left_out_classes();
   const out = draft.leave_out?.length ? draft.leave_out : usual;
@@ -318,11 +322,6 @@ function show() {
     ? `The project's scale has changed since these were measured: ${outdated.join(", ")}. If the ` +
       "earlier scale was wrong for them, press Measure again on the left."
     : "";
-  const reviewed = images.filter((one) => one.is_overruled).length;
-  $("study-reviews").textContent = reviewed
-    ? `Your reviews give ${count_of(reviewed, "image")} another class, but a study and its files ` +
-      "count the model's own answers. To improve those, train again and measure again."
-    : "";
   const assigned = assigned_images();
   show_choices(draft, images);
   const offered = tables.concat(draft.table ?? []);
@@ -345,7 +344,7 @@ async function record_of({ number }) {
   const reviews = record.unit === "image" ? await get_json(`v1/results/${number}/reviews`) : {};
   for (const row of record.images) {
     const given = reviews[row.image]?.class;
-    row.is_overruled = Boolean(given) && given !== record.classes[row.label];
+    row.overruling = given === record.classes[row.label] ? undefined : given;
   }
   return record;
 }
@@ -385,7 +384,11 @@ function choose_study(number) {
   if (!draft.report?.some((one) => one.includes(":"))) delete draft.report; // no tick has made it
   found = null;
   remember("study", study?.number ?? 0);
-  if (!study) project.results.filter(fits).forEach(join);
+  // A few drawn regions are a trial if the same images were measured more fully.
+  const usable = project.results.filter(fits);
+  const is_trial = (one) =>
+    one.regions && usable.some((other) => is_repeat(one, other) && other.images > one.images);
+  if (!study) usable.filter((one) => !is_trial(one)).forEach(join);
   // A plate map is much typing, which a reload must not lose.
   const { from, ...typed } = JSON.parse(remembered(`plate of ${study?.number ?? 0}`) || "{}");
   if (from) Object.assign(draft, { from }, ...OF_CONDITIONS.map((key) => ({ [key]: typed[key] })));
@@ -400,6 +403,7 @@ async function enter() {
     const is_kept = draft?.is_touched && (!draft.study || stored());
     const last = Number(remembered("study") ?? project.studies.at(-1)?.number);
     await (is_kept ? load() : choose_study(last));
+    if (is_current()) $("study-output").scrollIntoView();
   } finally {
     --entries;
     tell("progress");
@@ -498,6 +502,7 @@ export function start_study_view() {
   $("study-estimate").onclick = () => attempt(() => draw_points(false));
   $("new-study").onclick = () => attempt(() => choose_study(0));
   $("remove-study").onclick = () => attempt(remove_study);
+  $("study-design").onclick = () => $("study-title").focus();
   $("study-more").onclick = () => show_view("classify");
   $("compare").onclick = () => show_view("study");
   on("view", () => is_shown("study") && attempt(enter));

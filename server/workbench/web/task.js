@@ -183,9 +183,7 @@ async function take(request) {
   tell("task");
 }
 
-let wake = () => {};
-// `begun` gets the task before anything else hears of it.
-export async function start_task(json, begun = () => {}) {
+async function send_task(json, begun) {
   await saved();
   try {
     const answer = await send("v1/task", { json });
@@ -195,9 +193,17 @@ export async function start_task(json, begun = () => {}) {
   } catch (error) {
     if (error.status !== NEEDS_TRUST) throw error;
     if (await is_confirmed(`${sentence(error.message)}.`, "I trust it; run it"))
-      await start_task({ ...json, trust: true }, begun);
+      await send_task({ ...json, trust: true }, begun);
   }
   wake();
+}
+
+let wake = () => {};
+let starting = null; // the request under way, which a second click must not repeat
+// `begun` gets the task before anything else hears of it.
+export function start_task(json, begun = () => {}) {
+  starting ??= send_task(json, begun).finally(() => (starting = null));
+  return starting;
 }
 
 // Runs `work(signal, tell)`, which the button Stop can abort; `tell` takes a text and a share.

@@ -8,7 +8,7 @@ import { NEGATIVE, POSITIVE, show_histogram } from "./histogram.js";
 import { regions_in } from "./layers.js";
 import { are_means, objects_of, threshold_for, title_of_column } from "./object_columns.js";
 import { object_layer, word_of } from "./object_layer.js";
-import { address, attempt, change_settings, on, project } from "./project.js";
+import { address, attempt, change_settings, on, project, tell } from "./project.js";
 import { say_in_viewer, view_items } from "./viewer.js";
 import { count_of, option } from "./words.js";
 
@@ -110,14 +110,21 @@ async function open() {
 async function store(positive) {
   await change_settings((settings) => void (settings.positive = positive));
   $("viewer").close();
+  tell("threshold");
 }
 
 function show_state() {
   const positive = threshold_for(project.result?.columns ?? []);
-  $("positive-text").textContent = positive
-    ? `An object is positive above ${positive.above} in “${title_of_column(positive.column)}”. ` +
-      "The step Study gives the positive share of each well or specimen."
-    : "To tell positive from negative objects, set a threshold on a level or a size.";
+  const rule = ({ above, column }) => `above ${above} in “${title_of_column(column)}”`;
+  const is_lost = !positive && Boolean(project.settings.positive);
+  let text = "To tell positive from negative objects, set a threshold on a level or a size.";
+  if (positive) text = `An object is positive ${rule(positive)}.`;
+  if (is_lost)
+    text =
+      `Your threshold (${rule(project.settings.positive)}) does not apply to these objects, ` +
+      "which have another unit or other channels. Set it again.";
+  $("positive-text").textContent = text;
+  $("positive-text").classList.toggle("bad", is_lost);
   $("set-threshold").textContent = `${positive ? "Change" : "Set"} the threshold`;
 }
 

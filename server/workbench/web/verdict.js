@@ -22,14 +22,13 @@ export function accuracy_text(made) {
   return typeof accuracy === "number" ? percent(accuracy) : "untested";
 }
 
-function headline_of(verdict) {
-  if (verdict.grade === "doubtful" && verdict.warnings.length) return "This result may mislead.";
-  return for_page(verdict.headline).text;
-}
+// With its reason.
+export const headline_of = (verdict) =>
+  verdict ? for_page(verdict.headline).text : "It is not known how good this classifier is.";
 
 // In a sentence or two.
-export function grade_text(verdict) {
-  if (!verdict) return "It is not known how good this classifier is.";
+function grade_text(verdict) {
+  if (!verdict) return headline_of(verdict);
   const [headline, first] = [headline_of(verdict), for_page(verdict.summary?.[0] ?? "").text];
   if (verdict.grade === "chance" || verdict.warnings?.some(({ kind }) => kind === "small_test"))
     return headline;

@@ -186,7 +186,7 @@ def check_reviews():
         review = {"reviews": [{"image": names[0], "class": "cells"}]}
         bench.ask("/v1/results/1/reviews", review)
         bench.ask("/v1/classes", {"of": "images", "from": "cells", "to": "foam"})
-        assert bench.request("POST", "/v1/results/1/reviews", review)[0] == 409
+        assert bench.request("POST", "/v1/results/1/reviews", review)[0] == 400
         (row,) = csv.DictReader(Path("reviewed.workbench/reviewed.csv").read_text().splitlines())
         assert (row["class"], float(row["pixel_size"])) == ("foam", 2)
         label(bench, names[0], "foam")
@@ -194,6 +194,7 @@ def check_reviews():
         bench.ask("/v1/settings", {"own": "images", "recipe": {"pixel_size": 3}})
         bench.ask("/v1/task", {"do": "classify", "model": 2, "folder": ".", "pixel_size": 3})
         bench.wait_for_task()
+        label(bench, names[0], None)
         bench.ask("/v1/results/2/reviews", {"reviews": [{"image": names[0], "class": "foam"}]})
         (row,) = csv.DictReader(Path("reviewed.workbench/reviewed.csv").read_text().splitlines())
         assert row["pixel_size"] == "", "it follows the project's scale"

@@ -130,7 +130,7 @@ def check_colleague(chromium, made, found):
         page = Page(chromium, bench)
         page.drop("#start", ["sent.safetensors"])
         page.wait_for("#with-model", MARKUP)
-        page.wait_for("#model-grade", "balanced accuracy")
+        page.wait_for("#model-grade", bench.ask("/v1/models/1")["verdict"]["headline"][:20])
         opened = bench.ask("/v1/project")["models"][0]
         assert [opened[key] for key in ("colours", "grade")] == [made["colours"], made["grade"]]
         page.drop("#drop", ["flat/0.png"])

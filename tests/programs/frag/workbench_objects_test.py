@@ -96,7 +96,7 @@ def check_study(page, work, wells):
         assert abs(counting.shares_by_dose(study)[dose] - truth) < 0.05, (dose, truth, study)
     levels = [one["mean"] for one in study["conditions"] if one["measure"].startswith("positive")]
     assert abs(levels[1] - 2003) < 30 and "the channel DAPI was used" in study["methods"], levels
-    assert "ratio_GFP above 2" in page.text("#study-methods")
+    assert "relative GFP intensity was above 2" in page.text("#study-methods")
     assert page.each("#study-measure", "one.value") == ["above_2_ratio_GFP"]
     program("fragtrain", "predict", work / "models/1", "plate", "--separate", "object", "-q",
             "--objects", "objects.csv", "--result", "result")  # fmt: skip

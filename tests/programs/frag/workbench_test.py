@@ -273,12 +273,12 @@ def check_names_and_tables(chromium):
         assert "no classes yet" in page.text("#no-classes") and "left out" not in page.text(
             "#images"
         )
-        page.choose("#class-from", "Word 2: cells, fibres, network (3)")
+        page.choose("#class-from", "Second word: cells, fibres, network (3)")
         page.wait_for("#images-title", "90 images in 3 classes")
         assert len(page.each("#sheet figure")) == 60
         page.place("#sheet figure:last-child")
         page.wait_for("#sheet figure:nth-child(90)")
-        page.choose("#group-from", "Word 1:")
+        page.choose("#group-from", "First word:")
         page.wait_for("#groups-note", "9 specimens")
         page.choose("#class-from", "Column kind")
         page.wait_for("#classes", MARKUP)
