@@ -175,6 +175,12 @@ def check_export():
     thresholds = json.loads(session.get_modelmeta().custom_metadata_map["objects"])
     numbers = manual["objects_of"](probabilities[0], depth[0, 0], **thresholds)
     assert precision(tifffile.imread("maps/40.tif.objects.tif"), numbers) > 0.95
+    run("fragtrain export model --to onnx -o bare.onnx")
+    strict = onnxruntime.SessionOptions()
+    strict.add_session_config_entry("session.strict_shape_type_inference", "1")
+    bare = onnxruntime.InferenceSession("bare.onnx", strict)
+    (logits,) = bare.run(None, {"pixels": np.zeros([1, *bare.get_inputs()[0].shape[1:]], "f")})
+    assert bare.get_outputs()[0].shape[1:] == list(logits.shape[1:]) and logits.shape[1] == 3
 
 
 def check_shape_and_study():

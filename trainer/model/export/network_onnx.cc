@@ -101,7 +101,8 @@ std::string to_onnx(const Classifier& classifier) {
     logits = add_shortcut(graph, *card.views.shortcut, of_scales.front(), logits);
   if (card.temperature != 1) logits = graph.add("Div", {logits, graph.constant(card.temperature)});
   const onnx::Size rows = pools ? onnx::Size(std::int64_t{1}) : onnx::Size("fragments");
-  std::vector<onnx::Size> of_logits{rows, std::ssize(card.classes)};
+  const std::int64_t depths = task_of(card.target).has_depths ? 1 : 0;
+  std::vector<onnx::Size> of_logits{rows, std::ssize(card.classes) + depths};
   if (task_of(card.target).has_maps) of_logits.insert(of_logits.end(), {card.input, card.input});
   graph.shaped_output("logits", logits, of_logits);
   for (std::size_t i = 0; i < shares.size(); ++i) {
