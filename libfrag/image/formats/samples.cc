@@ -68,16 +68,23 @@ void convert(const SampleKind& kind, const ReadOptions& options, const In* in, s
   }
 }
 
-// Converts the most common kind of samples, in loops that the compiler can vectorise.
-bool convert_plain(const SampleKind& kind, bool gray, const std::uint8_t* in, std::int64_t width,
-                   std::uint8_t* out) {
-  if (kind.wide || kind.samples != kind.colours || kind.white != 255) return false;
-  if (gray && kind.colours == 3) {
+// Converts the most common kinds of samples, in loops that the compiler can vectorise. Others go to
+// convert().
+template <class In, class Out>
+void convert_quickly(const SampleKind& kind, const ReadOptions& options, const In* in,
+                     std::int64_t width, Out* out) {
+  const bool to_one = options.gray && kind.colours == 3;
+  if (kind.samples != kind.colours || kind.white != kWhite<In> ||
+      (to_one && !std::is_same_v<In, Out>))
+    return convert(kind, options, in, width, out);
+  const std::int64_t count = width * kind.colours;
+  if constexpr (!std::is_same_v<In, Out>) {
+    for (std::int64_t i = 0; i < count; ++i) out[i] = scaled<Out>(in[i], kWhite<In>);
+  } else if (to_one) {
     for (std::int64_t x = 0; x < width; ++x) out[x] = luma(in + 3 * x);
   } else {
-    std::memcpy(out, in, static_cast<std::size_t>(width * kind.colours));
+    std::memcpy(out, in, static_cast<std::size_t>(count) * sizeof(In));
   }
-  return true;
 }
 
 template <std::size_t kBytes>
@@ -99,13 +106,12 @@ void convert_row(const SampleKind& kind, const ReadOptions& options, const void*
                  std::int64_t width, std::uint8_t* out) {
   const auto* narrow = static_cast<const std::uint8_t*>(in);
   const auto* wide = static_cast<const std::uint16_t*>(in);
-  if (convert_plain(kind, options.gray, narrow, width, out)) return;
   if (bits_out(kind, options) == 16) {
-    convert(kind, options, wide, width, reinterpret_cast<std::uint16_t*>(out));
+    convert_quickly(kind, options, wide, width, reinterpret_cast<std::uint16_t*>(out));
   } else if (kind.wide) {
-    convert(kind, options, wide, width, out);
+    convert_quickly(kind, options, wide, width, out);
   } else {
-    convert(kind, options, narrow, width, out);
+    convert_quickly(kind, options, narrow, width, out);
   }
 }
 
