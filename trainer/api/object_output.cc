@@ -18,6 +18,8 @@
 namespace frag::trainer {
 namespace {
 
+constexpr const char* kSpool = "tables";
+
 std::string cell_of_number(double value) {
   if (std::isnan(value)) return "";
   std::array<char, 32> text{};
@@ -54,7 +56,9 @@ ObjectOutput::ObjectOutput(const ModelCard& card, const PredictOptions& options,
   for (std::size_t c = 0; separated_ && c < card.classes.size(); ++c) {
     if (separated_.has(card.classes[c])) counted_.push_back(c);
   }
-  if (!options.objects_table.empty() && options.part.empty()) file_.emplace(options.objects_table);
+  if (options.objects_table.empty() || !options.part.empty()) return;
+  file_.emplace(options.objects_table);
+  spool_.emplace(scratch_.emplace("frag-objects").path() / kSpool);
 }
 
 ObjectTable ObjectOutput::measure(const Picture& picture, PixelMap& map,
@@ -109,10 +113,13 @@ void ObjectOutput::add(ImageOutcome& outcome) {
   for (std::size_t c = 0; c < made.counts.size(); ++c) all_.at(c) += made.counts[c];
   if (!file_) return;
   const auto place = outcome.more.get<double>("place");
+  const std::string& table = outcome.more.blobs.at("table");
   tables_.push_back({made.name,
                      made.group,
-                     std::move(outcome.more.blobs.at("table")),
+                     spool_.value().size(),
+                     table.size(),
                      {place.at(0), place.at(1), place.at(2), place.at(3), place.at(4)}});
+  spool_.value().write(table);
 }
 
 void ObjectOutput::finish() {
@@ -124,8 +131,10 @@ void ObjectOutput::finish() {
                   "only some images have a pixel size, so " + options_.objects_table.string() +
                       " has lengths in pixels",
                   {"give the size of the others with {}", {{"default-pixel-size"}}}});
-  const auto table_of = [this](const TableOfImage& one) {
-    return ObjectTable::from_bytes(one.table, card_.classes.size());
+  spool_.value().flush();
+  const FileReader spool(scratch_.value().path() / kSpool);
+  const auto table_of = [&](const TableOfImage& one) {
+    return ObjectTable::from_bytes(spool.read(one.offset, one.bytes), card_.classes.size());
   };
   ObjectColumns columns(in_micrometres);
   for (const TableOfImage& one : tables_) columns.add(table_of(one));

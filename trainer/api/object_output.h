@@ -8,6 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/base/file.h"
+#include "libfrag/base/temporary_folder.h"
 #include "libfrag/report/table_output.h"
 #include "trainer/api/outcome.h"
 #include "trainer/model/objects/object_table.h"
@@ -40,7 +42,8 @@ class ObjectOutput {
 
  private:
   struct TableOfImage {
-    std::string name, group, table;
+    std::string name, group;
+    std::uint64_t offset, bytes;  // in the spool
     Footprint place;
   };
 
@@ -53,7 +56,10 @@ class ObjectOutput {
   std::vector<std::size_t> counted_;  // the numbers of its classes
   std::vector<std::uint64_t> all_;
   std::optional<TableOutput> file_;
-  std::vector<TableOfImage> tables_;  // only all of them tell the columns
+  // Only all tables together tell the columns, so they wait in a temporary file.
+  std::vector<TableOfImage> tables_;
+  std::optional<TemporaryFolder> scratch_;
+  std::optional<FileWriter> spool_;
 };
 
 // For a column that follows the released ones.

@@ -145,7 +145,8 @@ Predictions PredictRun::run() {
       reader.heed_withdrawals();
     }
   } catch (const Error& error) {
-    if (error.code() != Errc::interrupted || !resumes) throw;
+    // Given masks may have changed meanwhile, so their measurement begins again.
+    if (error.code() != Errc::interrupted || !resumes || !input_.masks.pattern.empty()) throw;
     throw Error(error.code(), "stopped; the same command goes on with what " +
                                   kept_.value().results().folder().string() + " has kept");
   }
