@@ -9,7 +9,7 @@ frag_library(server/aggregator
   WITHOUT ${commands})
 frag_embed(server_aggregator aggregator_page_files
   web/index.html web/style.css web/page.js web/job.js web/charts.js web/sites.js
-  web/attention.js web/grid.js)
+  web/attention.js web/grid.js web/workers.js)
 
 find_program(FRAG_BUILD_PYTHON python3 REQUIRED DOC "Python that packs the wheel of the pip worker")
 set(worker ${PROJECT_SOURCE_DIR}/python/worker)

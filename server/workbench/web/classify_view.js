@@ -237,7 +237,7 @@ function show_model() {
   $("drop-limit").textContent =
     `Files of up to ${limit_text()} are copied. Folders among your images are read in place.`;
   $("in-place").replaceChildren(
-    option("", "A folder among your images …"),
+    option("", "A folder of the project …"),
     ...folders.map((one) => option(one, one === "." ? "All of them" : one)),
   );
 }

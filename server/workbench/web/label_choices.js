@@ -81,6 +81,9 @@ function sidecar_patterns(images, files) {
       const above = ends_with_folder
         ? `${other.folder.slice(0, -folder.length)}{dir}`
         : other.folder;
+      // Masks in train/masks/ would leave the images of test/ without any.
+      const parent = `${split_path(above).folder}/`;
+      if (image.startsWith(parent) && !images.every((one) => one.startsWith(parent))) continue;
       const rest = other.name.startsWith(`${name}.`)
         ? `{name}${other.name.slice(name.length)}`
         : `{stem}${other.name.slice(stem.length)}`;

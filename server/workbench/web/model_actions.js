@@ -121,7 +121,7 @@ function save_settings() {
 function show_folders() {
   const others = project.folders.filter((one) => one !== "." && one !== project.settings.folder);
   $("test-in-place").replaceChildren(
-    option("", "A folder among your images …"),
+    option("", "A folder of the project …"),
     ...others.map((one) => option(one)),
   );
 }

@@ -85,7 +85,7 @@ function check_cell(item) {
 function class_cell(item) {
   const name = class_given(item) ?? item.class;
   const note = name === item.class ? "" : make("span", { class: "soft" }, ` (model: ${item.class})`);
-  return make("td", {}, swatch(item.colour_of(name)), name, note);
+  return make("td", {}, make("span", { class: "named" }, swatch(item.colour_of(name)), name), note);
 }
 
 // A column has a title, the key of an item that it needs, a value to sort by, and a cell.

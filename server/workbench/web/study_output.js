@@ -51,6 +51,9 @@ function table_of(titles, rows, names = 1) {
   return make("div", { class: "wide", tabindex: 0 }, table);
 }
 
+// The class of all objects has no name worth showing.
+const class_of = (measure) => (measure.class === "object" ? "" : measure.class);
+
 function section_of_class({ conditions, differences }, measure) {
   const text = (value) => figure_text(measure, value);
   const is_own = (row) => row.measure === measure.measure && row.class === measure.class;
@@ -69,7 +72,7 @@ function section_of_class({ conditions, differences }, measure) {
   return make(
     "section",
     {},
-    make("h3", {}, measure.class),
+    make("h3", {}, class_of(measure)),
     table_of(titles, rows),
     make("p", grade, make("b", {}, measure.verdict), ` (${measure.reason})`),
   );
@@ -89,7 +92,7 @@ function show_measure(study, found) {
   ]);
   $("study-specimens").replaceChildren(
     make("h3", {}, `${measures[0].title} of each specimen`),
-    table_of([...titles, ...measures.map((one) => one.class)], rows, 2),
+    table_of([...titles, ...measures.map((one) => class_of(one) || "Value")], rows, 2),
   );
 }
 

@@ -44,10 +44,10 @@ def check_in_view(page, name, *selectors):
     for width, height in (1024, 700), (1440, 900), (1366, 768):
         page.tab.resize(width, height)
         page.wait_for_images()
+        page.screenshots(f"{name}-{width}")
         for selector in selectors:
             (box,) = page.each(selector, "one.getBoundingClientRect().toJSON()")
             assert 0 < box["top"] < box["bottom"] <= height, (name, width, selector, box)
-        page.screenshots(f"{name}-{width}")
 
 
 def check_class_folders(chromium):
@@ -135,10 +135,11 @@ def check_renaming(page, bench, image, name):
 
 def check_labels(page, bench):
     """A study also joins results from before and after the renaming."""
-    row = next(row for row in exported(page).values() if row["class"] != "foam")
+    labelled = (row for row in exported(page).values() if row["final_class_from"] == "label")
+    row = next(row for row in labelled if "foam" not in (row["class"], row["final_class"]))
     number = page.each("#answers tbody th").index(row["image"]) + 1
     page.choose(f"#answers tr:nth-child({number}) .review select", "Labelled: foam")
-    page.wait_for(f"#answers tbody tr:nth-child({number})", "(model:")
+    page.wait_for(f"#answers tbody tr:nth-child({number}) .named", "foam")
     rows = exported(page)
     assert [rows[row["image"]][key] for key in ("final_class", "final_class_from")] == [
         "foam",
@@ -216,7 +217,8 @@ def check_masks_with_a_test(chromium):
         page.click("#readings button")
         page.wait_for("#images-title", "with masks")
         page.train(1)
-        assert [row[0] for row in bench.ask("/v1/models/1")["held_out"][1:]] == ["test/images/3.png"]
+        learned = [row[0] for row in bench.ask("/v1/models/1")["held_out"][1:]]
+        assert learned == [f"train/images/{number}.png" for number in range(3)]
         page.go_on("Next: Area fractions")
         page.go_on("Measure all images")
         page.wait_for("#found[data-result='1']")

@@ -23,10 +23,11 @@ void tell_table(const PreparedData& data, const std::filesystem::path& folder) {
   }
   // Otherwise the rows would claim to know them, or contradict their splits. They are found again.
   const bool are_settled = !data.unknown_specimens && places.size() == data.group_names.size();
-  tell_choice({"specimen",
-               count_of(data.group_names.size(), data.unknown_specimens ? "group" : "specimen"),
-               some_of({data.group_names.begin(), data.group_names.end()}) +
-                   (data.unknown_specimens ? "; the true specimens are not known" : "")});
+  tell_choice(
+      {"specimen",
+       count_of(data.group_names.size(), data.unknown_specimens ? "assumed specimen" : "specimen"),
+       some_of({data.group_names.begin(), data.group_names.end()}) +
+           (data.unknown_specimens ? "; the true specimens are not known" : "")});
   if (!data.rows && folder.empty()) return;
   if (!data.rows)
     throw Error(Errc::usage, "a dataset is already cut; for a table, give the folder of images");
