@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Shows the grid as a whole: its queue, the use of quotas, and how to join.
-import { $, make, number, token } from "./asking.js";
+import { $, make, token } from "./asking.js";
 import { bytes_text, fill_table, state_of } from "./job.js";
 
 function show_queue(queue) {

@@ -2,7 +2,8 @@
 //
 // Shows the newest job of sites: what needs attention, and which site counts in which sum.
 import { $, make, number } from "./asking.js";
-import { bytes_text, fill_table, heard_text, seconds_text } from "./job.js";
+import { bytes_text, fill_table, seconds_text } from "./job.js";
+import { heard_text } from "./workers.js";
 
 const SHOWN_SUMS = 200;
 const STATES = { silent: "silent: computing or gone" };

@@ -7,11 +7,23 @@ import { bytes_text, fill_table, seconds_text } from "./job.js";
 
 const SHOWN = 500;
 // Only the top of a long table is in view, so those that need attention come first.
-const ORDER = ["failing", "gone", "silent", "training", "measuring", "working", "waiting", "resting", "left"];
+const ORDER = [
+  "failing",
+  "gone",
+  "silent",
+  "training",
+  "measuring",
+  "working",
+  "waiting",
+  "resting",
+  "left",
+];
 
 // In whole minutes, because the status is only sent again when its minutes change.
-const heard_text = (seconds) =>
-  seconds < 60 ? "< 1 min ago" : `${seconds_text(60 * Math.floor(seconds / 60)).replace(" 0 s", "")} ago`;
+export const heard_text = (seconds) =>
+  seconds < 60
+    ? "< 1 min ago"
+    : `${seconds_text(60 * Math.floor(seconds / 60)).replace(" 0 s", "")} ago`;
 
 function spent_text({ download_s, download_bytes, compute_s, upload_s, upload_bytes }) {
   return (
@@ -21,7 +33,8 @@ function spent_text({ download_s, download_bytes, compute_s, upload_s, upload_by
   );
 }
 
-function cells_of({ name, system, device, state, phase, reason, taken, late, speed, heard, spent }) {
+function cells_of(worker) {
+  const { name, system, device, state, phase, reason, taken, late, speed, heard, spent } = worker;
   const small = (text) => (text ? make("small", {}, text) : "");
   return [
     make("th", { scope: "row" }, name, small([device, system].filter((one) => one).join(", "))),
@@ -45,7 +58,8 @@ export function show_workers(of_job = [], of_grid = []) {
     all.set(one.name, { ...known, ...one, state, reason: one.failure || known?.reason });
   }
   const workers = [...all.values()].sort((a, b) => ORDER.indexOf(a.state) - ORDER.indexOf(b.state));
-  const now = JSON.stringify(workers, (key, value) => (key === "heard" ? heard_text(value) : value));
+  const as_shown = (key, value) => (key === "heard" ? heard_text(value) : value);
+  const now = JSON.stringify(workers, as_shown);
   if (now === shown) return;
   shown = now;
   const counts = [...Map.groupBy(workers, ({ state }) => state)]
