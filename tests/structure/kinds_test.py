@@ -70,7 +70,7 @@ def confounders():
 
 def notices():
     takers = [
-        r"\btell_(?:note|note_once|warning)\)?\(\s*{",
+        r"\btell_(?:fact|note|note_once|warning)\)?\(\s*{",
         r"\btell_remark\(\s*{{",
         r"\b(?:notice|why) = {",
         r"\bMixedScales{[^;{]*{",
@@ -78,6 +78,7 @@ def notices():
         r"\bremarks\.push_back\(\s*{{",
     ]
     in_lists = literals("trainer/api/", r'\bfound\.push_back\(\s*{{"\w+"')
+    in_lists |= literals("trainer/study/judging.cc", r'\n +{"\w+",|\), {"\w+",')
     of_json = {"text"}  # a grid sends its remarks as JSON, which looks the same
     return (constructed("", "Notice", takers) | in_lists) - of_json
 

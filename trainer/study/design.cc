@@ -83,11 +83,11 @@ void join_results(Study& study) {
 // The class that a person has given counts instead of the model's, which may not know it.
 void take_given_class(MeasuredImage& image, Study& study) {
   std::vector<std::string>& classes = study.results.front().classes;
-  if (image.given.empty() || study.has_maps() || image.given == classes[image.label]) return;
+  if (study.has_maps() || image.given == classes[image.label]) image.given.clear();
+  if (image.given.empty()) return;
   image.label =
       static_cast<std::uint32_t>(std::ranges::find(classes, image.given) - classes.begin());
   if (image.label == classes.size()) classes.push_back(image.given);
-  ++study.given;
 }
 
 std::vector<StudyImage> images_of_results(Study& study) {
@@ -400,7 +400,10 @@ Study design_study(StudyOptions options) {
   find_mixed_specimens(study);
   compare_tallies(
       study, [](const StudyImage& one) { return one.left_out.empty() && one.unfamiliar > 1; },
-      is_foreign_batch, "unlike the training images");
+      [](std::uint64_t count, std::uint64_t all) {
+        return is_foreign_batch(count, all) || (count >= kGroupsForEstimate && 2 * count >= all);
+      },
+      "unlike the training images");
   compare_tallies(
       study, [](const StudyImage& one) { return !one.left_out.empty() && !one.is_excluded; },
       [](std::uint64_t count, std::uint64_t) { return count > 0; }, "left out");

@@ -153,8 +153,8 @@ class FigureDrawing {
   Image picture_of_channel(const StudyImage& image) const {
     double black = HUGE_VAL, white = -HUGE_VAL;
     for (const ChannelPicture& one : of_channel_ | std::views::values) {
-      black = std::min(black, one.black);
-      white = std::max(white, one.white);
+      black = std::min(black, one.lowest);
+      white = std::max(white, one.bright);
     }
     return of_channel_.at(&image).shown(black, white);
   }

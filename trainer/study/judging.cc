@@ -88,9 +88,11 @@ void judge_share(StudyMeasure& measure, const Verdict& verdict, const ClassVerdi
     measure.verdict = "corrected";
     measure.reason = "by a count of " + count_of(study.count.named, "point");
   } else if (measure.key == kShareOfImages && test.recall) {
-    measure.verdict = grade_of(verdict).is("good") ? "good" : "doubtful";
+    const Grade grade = grade_of(verdict);
+    measure.verdict = grade.is("good") ? "good" : "doubtful";
     measure.reason = "the test found " + percent_text(*test.recall) +
                      " of this class; the share is not corrected for mistakes";
+    measure.is_only_unproven = grade.is("doubtful") && verdict.warnings.empty();
   } else if (verdict.maps && verdict.maps->complete > 0 && test.iou) {
     measure.verdict = test.share_error > kMostShareDeviation * test.labelled_share ? "off" : "good";
     measure.deviation = format_fixed(100 * test.share_error, 1);
@@ -158,6 +160,7 @@ void add_doubts(StudyMeasure& measure, const Study& study) {
   if (measure.verdict == "corrected") return;
   const auto doubt = [&](bool holds, const std::string& reason) {
     if (!holds) return;
+    measure.has_doubt = true;
     if (measure.verdict == "good") measure.verdict = "doubtful";
     measure.reason += "; " + reason;
   };
@@ -260,9 +263,16 @@ void warn_of_measures(const Study& study) {
                  {can_count ? "label more images and train again, or correct area fractions by a "
                               "point count"
                             : "label more images, and train again"}});
-  warnings.tell(graded("doubtful"), {"weak_measures",
-                                     "these measurements are doubtful",
-                                     {"the report gives the reason beside each"}});
+  warnings.tell(
+      [](const StudyMeasure& one) {
+        return one.has_doubt || (one.verdict == "doubtful" && !one.is_only_unproven);
+      },
+      {"weak_measures",
+       "these measurements are doubtful",
+       {"see the reason beside each in the report"}});
+  warnings.tell(graded("doubtful"),
+                {"weak_measures", "the classifier's test was too small to confirm these shares"},
+                tell_fact);
   // That follows from labelling with strokes, or from using the masks of another program.
   warnings.tell(graded("untested"), {"weak_measures", "these measurements are untested"},
                 tell_fact);

@@ -93,6 +93,7 @@ class StudyMethods {
                       (study_.conditions.size() > 1 ? " (" + title + one.name + ")" : ""));
       all.left_out += one.left_out;
       all.unfamiliar += one.unfamiliar;
+      all.given += one.given;
     }
     say((study_.model().separated.by == Separated::By::masks
              ? "There were masks for "
@@ -104,8 +105,8 @@ class StudyMethods {
     };
     if (all.unfamiliar > 0)
       say("Of these, " + was(all.unfamiliar) + " marked as out of distribution, and included.");
-    if (study_.given > 0)
-      say("For " + count_of(study_.given, unit) +
+    if (all.given > 0)
+      say("For " + count_of(all.given, unit) +
           ", the class that a person had given replaced the predicted one.");
     if (all.left_out > 0) say("A further " + was(all.left_out) + " left out.");
     describe_overviews();
@@ -178,8 +179,7 @@ class StudyMethods {
   void describe_shares() {
     if (reports(kShareOfImages))
       say("For each specimen, the share of each class among its " + study_.model().unit +
-          "s was computed, without a " + (study_.given > 0 ? "further " : "") +
-          "correction for mistakes.");
+          "s was computed, without a statistical correction for mistakes.");
     if (reports(kShareOfArea))
       say("The area fraction of a class in a specimen is its area in all images of that specimen, "
           "divided by their measured area.");

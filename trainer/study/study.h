@@ -24,11 +24,13 @@ namespace frag::trainer::studies {
 
 struct ImageTally {
   std::size_t images = 0, unfamiliar = 0, left_out = 0;  // the first are the measured ones
+  std::size_t given = 0;  // of these, those whose class a person has changed
 
   void add(const MeasuredImage& image) {
     const bool counts = image.left_out.empty();
     ++(counts ? images : left_out);
     unfamiliar += counts && image.unfamiliar > 1 ? 1U : 0U;
+    given += counts && !image.given.empty() ? 1U : 0U;
   }
 };
 
@@ -114,16 +116,18 @@ struct StudyMeasure {
   std::size_t number;                 // of the class
   std::string unit{};                 // as in the titles of columns; empty for a share or a ratio
   std::optional<std::size_t> size{};  // its place in kSizeMeasures
-  std::optional<ObjectQuestion> question{};    // instead of that
-  double saturated = 0, without_value = 0;     // as in ObjectAnswers; the most in any condition
-  double indented = 0;                         // as in RegionSizes; the most in any condition
-  bool has_heavy_weights = false;              // that decide it in any condition
-  bool is_compared = true;                     // false for lengths in pixels of unknown size
-  std::set<std::size_t> clipped{};             // conditions in which saturation decides it
-  std::size_t lacking = 0;                     // measured specimens without a value
-  bool is_reported = true;                     // in plots and Methods
-  bool is_main = true;                         // also in the terminal, and worth a warning
-  std::vector<StudyEstimate> means{};          // by condition
+  std::optional<ObjectQuestion> question{};  // instead of that
+  double saturated = 0, without_value = 0;   // as in ObjectAnswers; the most in any condition
+  double indented = 0;                       // as in RegionSizes; the most in any condition
+  bool has_doubt = false;                    // the study itself speaks against it, as `reason` says
+  bool is_only_unproven = false;       // doubtful only because the classifier's test was small
+  bool has_heavy_weights = false;      // that decide it in any condition
+  bool is_compared = true;             // false for lengths in pixels of unknown size
+  std::set<std::size_t> clipped{};     // conditions in which saturation decides it
+  std::size_t lacking = 0;             // measured specimens without a value
+  bool is_reported = true;             // in plots and Methods
+  bool is_main = true;                 // also in the terminal, and worth a warning
+  std::vector<StudyEstimate> means{};  // by condition
   std::vector<StudyDifference> differences{};  // by comparison
   std::string verdict = "untested";            // as SizeVerdict::grade(), or "corrected"
   std::string reason{};
@@ -153,7 +157,6 @@ struct Study {
   StudyCount count{};
   ObjectNames names{};
   std::vector<std::string> classes_of_model{};  // without those that only a person has given
-  std::size_t given = 0;                        // images whose class a person has changed
   bool is_of_plates = false;                    // a plate map names its specimens
   bool has_oblong_pixels = false;               // in any image that counts
   bool mixes_fields = false;            // the measured areas of these differ by over a tenth

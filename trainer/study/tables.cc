@@ -97,7 +97,8 @@ Json row_of_difference(const Study& study, std::size_t m, std::size_t i) {
   ImageTally all;
   for (const std::size_t c : comparison.conditions) {
     const Condition& one = study.conditions[c];
-    all = {all.images + one.images, all.unfamiliar + one.unfamiliar, all.left_out + one.left_out};
+    all = {all.images + one.images, all.unfamiliar + one.unfamiliar, all.left_out + one.left_out,
+           all.given + one.given};
   }
   put_tally(row, all);
   row.update({{"p", number_of_study(found.p)},

@@ -14,29 +14,35 @@
 namespace frag::trainer {
 namespace {
 
-std::uint8_t grey_between(double level, double black, double white) {
-  const double share = (level - black) / (white - black);
-  return share > 0 ? static_cast<std::uint8_t>(std::lround(255 * std::min(share, 1.0))) : 0;
+// From 0 to 1, also if the range is empty.
+double share_of_range(double level, double low, double high) {
+  const double share = (level - low) / (high - low);
+  return share > 0 ? std::min(share, 1.0) : 0;
 }
 
-// The brightest 0.1 % are white.
-ChannelPicture stretched(const std::vector<double>& levels, std::int64_t width) {
+std::uint8_t grey_of(double share) {
+  return static_cast<std::uint8_t>(std::lround(255 * share));
+}
+
+ChannelPicture picture_of_levels(const std::vector<double>& levels, std::int64_t width) {
   std::vector<double> sorted = levels;
-  const auto top = sorted.end() - 1 - std::ssize(sorted) / 1000;
-  std::ranges::nth_element(sorted, top);
-  ChannelPicture made{Image(width, std::ssize(levels) / width, 1), std::ranges::min(levels), *top};
+  const auto bright = sorted.end() - 1 - std::ssize(sorted) / 1000;
+  std::ranges::nth_element(sorted, bright);
+  const auto [lowest, highest] = std::ranges::minmax(levels);
+  ChannelPicture made{Image(width, std::ssize(levels) / width, 1), lowest, highest, *bright};
   for (std::int64_t i = 0; i < std::ssize(levels); ++i)
-    made.grey.row(i / width)[i % width] = grey_between(levels.begin()[i], made.black, made.white);
+    made.roots.row(i / width)[i % width] =
+        grey_of(std::sqrt(share_of_range(levels.begin()[i], lowest, highest)));
   return made;
 }
 
 }  // namespace
 
-Image ChannelPicture::shown(double new_black, double new_white) const {
-  Image made = grey.clone();
+Image ChannelPicture::shown(double black, double white) const {
+  Image made = roots.clone();
   for (std::int64_t y = 0; y < made.height(); ++y) {
     for (std::uint8_t& one : std::span(made.row(y), static_cast<std::size_t>(made.width())))
-      one = grey_between(std::lerp(black, white, one / 255.0), new_black, new_white);
+      one = grey_of(share_of_range(std::lerp(lowest, highest, one * one / 65025.0), black, white));
   }
   return made;
 }
@@ -61,10 +67,10 @@ std::string pictures_of_channels(const Picture& picture) {
   }
   ComputedPart all;
   for (std::size_t c = 0; c < channels.size(); ++c) {
-    const ChannelPicture one = stretched(channels[c], (width + step - 1) / step);
+    const ChannelPicture one = picture_of_levels(channels[c], (width + step - 1) / step);
     all.head[printable(file.names()[c])] = {
-        {"number", c}, {"black", one.black}, {"white", one.white}};
-    all.blobs[std::to_string(c)] = encode_jpeg(one.grey);
+        {"number", c}, {"lowest", one.lowest}, {"highest", one.highest}, {"bright", one.bright}};
+    all.blobs[std::to_string(c)] = encode_jpeg(one.roots);
   }
   return write_part(all, {});
 }
@@ -76,7 +82,8 @@ std::optional<ChannelPicture> picture_of_channel(std::string file, const std::st
   const Json& own = all.head[channel];
   return ChannelPicture{
       to_gray(decode_image(all.blobs[std::to_string(json_get<int>(own, "number", what))])),
-      json_get<double>(own, "black", what), json_get<double>(own, "white", what)};
+      json_get<double>(own, "lowest", what), json_get<double>(own, "highest", what),
+      json_get<double>(own, "bright", what)};
 }
 
 }  // namespace frag::trainer

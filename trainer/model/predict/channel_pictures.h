@@ -12,11 +12,12 @@
 namespace frag::trainer {
 
 struct ChannelPicture {
-  Image grey;
-  double black, white;  // the raw levels for which 0 and 255 stand
+  Image roots;  // the square roots of the levels' shares of their range, which keep dim ones apart
+  double lowest, highest;  // that range
+  double bright;           // the level that 0.1 % of the pixels exceed
 
-  // The same picture with another display range.
-  Image shown(double new_black, double new_white) const;
+  // In grey, with that display range.
+  Image shown(double black, double white) const;
 };
 
 // The bytes of a file with all channels. It is empty for a slide, a brightfield image, and an image
