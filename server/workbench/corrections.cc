@@ -9,6 +9,7 @@
 #include "libfrag/http/message.h"
 #include "libfrag/labels/tables/table_shapes.h"
 #include "server/workbench/earlier_projects.h"
+#include "server/workbench/reviews.h"
 
 namespace frag::workbench {
 namespace {
@@ -209,6 +210,11 @@ void CorrectionTable::change(const std::vector<Change>& changes, const std::stri
   }
   pin_copies(std::span(table_.rows).subspan(others));
   store();
+  std::vector<std::string> left_out;  // a review would bring them back into the training
+  for (const Change& one : changes) {
+    if (one.class_name && trimmed(*one.class_name).empty()) left_out.push_back(one.image);
+  }
+  if (!left_out.empty()) remove_reviews_of(project_, left_out);
 }
 
 // If a copy is left out and then deleted, its original must stay in.

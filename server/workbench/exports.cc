@@ -77,15 +77,14 @@ Task prepare_export(Project& project, const Json& asked) {
 TaskPlan plan_export(Project& project, int number) {
   const fs::path folder = project.work() / folder_of_export(number);
   const Json asked = read_json(folder / kAsked);
-  return {
-      command_to_export(project, asked, number), folder / kExportedText, [&project, folder, asked] {
-        if (asked["form"] != kMapsOfResult) return write_json(folder / kDone, asked);
-        const fs::path result = project.work() / result_folder(project, asked["result"].get<int>());
-        remove_tree(result / kMapsOfResult);
-        rename_durable(folder / kExportedFiles, result / kMapsOfResult);
-        Json done = read_json(result / kDone);
-        if (done.erase(kHasOldLegends) > 0) write_json(result / kDone, done);
-      }};
+  return {command_to_export(project, asked, number), folder / kExportedText,
+          [&project, folder, asked] {
+            if (asked["form"] != kMapsOfResult) return write_json(folder / kDone, asked);
+            const fs::path maps =
+                project.work() / result_folder(project, asked["result"].get<int>()) / kMapsOfResult;
+            remove_tree(maps);
+            rename_durable(folder / kExportedFiles, maps);
+          }};
 }
 
 std::vector<fs::path> files_of_export(const Project& project, int number) {

@@ -110,15 +110,6 @@ void Labelling::use_own(const char* kind) {
     project_.save(settings.with_own(kind));
 }
 
-// Without any label of their own, the images have their earlier classes again.
-void Labelling::leave_own() {
-  Settings settings = project_.settings();
-  if (settings.own != kOwnImages) return;
-  settings.own.clear();
-  if (!settings.replaced.is_null()) settings.keys["labels"] = std::exchange(settings.replaced, {});
-  project_.save(settings);
-}
-
 void Labelling::remove_class(const std::string& own, const std::string& name) {
   ClassTable classes(project_);
   bool is_used = false;
@@ -145,6 +136,8 @@ void Labelling::rename_class(const std::string& own, const std::string& from,
   ClassTable(project_).rename(own, from, to);
   if (own == kOwnImages) {
     CorrectionTable(project_, project_.settings().with_own(kOwnImages)).rename(from, to);
+    if (project_.settings().own.empty())  // a review may have given that class to a labelled image
+      CorrectionTable(project_, project_.settings()).rename(from, to);
     const std::string reviews = digest_of_reviews(project_);
     rename_in_reviews(project_, from, to);
     // A model that had learned all reviews still has.
@@ -196,8 +189,11 @@ Json Labelling::label(const Json& asked, const std::string& person) {
   CorrectionTable table(project_, settings);
   table.follow();
   table.change(changes, person);
-  const bool is_undone = table.classes().empty() && !changes.empty();
-  is_undone ? leave_own() : use_own(kOwnImages);
+  if (!table.classes().empty() || changes.empty()) {
+    use_own(kOwnImages);
+  } else if (project_.settings().own == kOwnImages) {  // the last label was taken back
+    project_.save(project_.settings().without_own());
+  }
   return state();
 }
 

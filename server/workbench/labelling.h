@@ -37,7 +37,6 @@ class Labelling {
  private:
   Json state();
   void use_own(const char* kind);
-  void leave_own();
   void rename_class(const std::string& own, const std::string& from, const std::string& to);
   void remove_class(const std::string& own, const std::string& name);
   AssistantPlan plan(const Settings& settings, const char* name);

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -40,8 +41,19 @@ class Renaming {
     for (const fs::path& file :
          std::vector<fs::path>(fs::recursive_directory_iterator(folder), {})) {
       if (file.extension() == ".csv") in_table(file);
-      if (file.extension() == ".json" || file.extension() == ".geojson") in_file(file);
+      if (file.extension() == ".json") in_file(file);
+      if (file.extension() == ".geojson") in_outlines(file);
     }
+  }
+
+  // For a result whose model has both classes. Their probabilities stay apart.
+  void in_predictions(const fs::path& folder) const {
+    Json found = read_json(folder / "classes.json");
+    for (Json& row : found.at("images")) {
+      if (row.value("class", "") == from_) row["class"] = to_;
+    }
+    write_json(folder / "classes.json", found);
+    in_table(folder / "classes.csv", false);
   }
 
   // `key` leads to the value, and `parent` to the object that has this key.
@@ -55,9 +67,7 @@ class Renaming {
     Json renamed = Json::object();
     for (auto& [name, one] : value.items()) {
       in_json(one, name, key);
-      renamed[is_by_class && name == from_ ? to_
-              : key == "measurements"      ? title_of(name)
-                                           : name] = std::move(one);
+      renamed[is_by_class && name == from_ ? to_ : name] = std::move(one);
     }
     value = std::move(renamed);
   }
@@ -65,7 +75,7 @@ class Renaming {
  private:
   void in_text(std::string& text, const std::string& key, const std::string& parent) const {
     const bool is_class = std::ranges::contains(kHoldClasses, key) || parent == "corrections" ||
-                          (key == "name" && (parent == "classes" || parent == "classification"));
+                          (key == "name" && parent == "classes");
     if (is_class && text == from_) text = to_;
     if (key == "report" && text.ends_with(":" + from_))  // of a study, as in "share:pore"
       text.replace(text.size() - from_.size(), from_.size(), to_);
@@ -78,6 +88,18 @@ class Renaming {
     if (record != before) write_json(file, record);
   }
 
+  // Those of a slide are too large to be parsed as a whole.
+  void in_outlines(const fs::path& file) const {
+    const std::string start = R"("classification":{"name":)";
+    std::string text = read_file(file);
+    for (const auto& [before, after] :
+         {std::pair{start + json_text(from_), start + json_text(to_)},
+          {json_text("p_" + from_) + ":", json_text("p_" + to_) + ":"}})
+      text = text | std::views::split(before) | std::views::join_with(after) |
+             std::ranges::to<std::string>();
+    write_file_atomic(file, text);
+  }
+
   std::string title_of(const std::string& title) const {
     for (const char* prefix : kPrefixesOfClass) {
       if (title == prefix + from_) return prefix + to_;
@@ -85,7 +107,7 @@ class Renaming {
     return title;
   }
 
-  void in_table(const fs::path& file) const {
+  void in_table(const fs::path& file, bool also_titles = true) const {
     const auto before = rows_in(file).get<std::vector<std::vector<std::string>>>();
     std::string text;
     bool has_changed = false;
@@ -93,7 +115,7 @@ class Renaming {
       for (std::size_t i = 0; i < std::min(row.size(), before[0].size()); ++i) {
         const std::string cell(plain_cell(row[i]));
         const bool is_meant = cell == from_ && std::ranges::contains(kHoldClasses, before[0][i]);
-        row[i] = text.empty() ? title_of(cell) : is_meant ? to_ : cell;
+        row[i] = text.empty() ? (also_titles ? title_of(cell) : cell) : is_meant ? to_ : cell;
         has_changed = has_changed || row[i] != cell;
       }
       text += trainer::csv_line(row);
@@ -117,21 +139,20 @@ void rename_in_weights(const Project& project, int model, const Renaming& renami
     kept["model"] = digest;
     write_json(record, kept);
   }
+  const fs::file_time_type trained = fs::last_write_time(file);
   write_file_atomic(file, bytes);
+  fs::last_write_time(file, trained);  // a withdrawal compares it with the arrival of images
 }
 
-void rename_in_result(Project& project, int number, const Renaming& renaming) {
+void rename_in_result(Project& project, int number, const Renaming& renaming, bool merges) {
   for (const Json& study : list_studies(project)) {
     if (!std::ranges::contains(study.value("ever", Json::array()), Json(number))) continue;
     const fs::path folder = project.work() / folder_of_task({"study", study["number"].get<int>()});
     fs::remove(folder / kDone);  // it must be evaluated again, and keeps its points
-    renaming.in_folder(folder);
+    if (!merges) renaming.in_folder(folder);
   }
   const fs::path folder = project.work() / result_folder(project, number);
-  Json done = read_json(folder / kDone);
-  done[kHasOldLegends] = true;
-  write_json(folder / kDone, done);
-  renaming.in_folder(folder);
+  merges ? renaming.in_predictions(folder) : renaming.in_folder(folder);
 }
 
 }  // namespace
@@ -159,8 +180,9 @@ void rename_in_outputs(Project& project, const std::string& own, const std::stri
     const Json found = read_json(project.work() / result_folder(project, number) / "classes.json");
     const bool is_of_pixels = found.contains(Json::json_pointer("/images/0/pixels"));
     if (!std::ranges::contains(of_other_labels, result["model"]) &&
-        is_of_pixels == (own == kOwnPixels) && renaming.applies_to(found.at("classes")))
-      rename_in_result(project, number, renaming);
+        is_of_pixels == (own == kOwnPixels) &&
+        std::ranges::contains(found.at("classes"), Json(from)))
+      rename_in_result(project, number, renaming, !renaming.applies_to(found["classes"]));
   }
 }
 

@@ -15,8 +15,6 @@ namespace frag::workbench {
 // In the folder of a task: what was asked for, and the same once it has succeeded.
 inline constexpr const char *kAsked = "asked.json", *kDone = "done.json";
 inline constexpr const char* kMapsOfResult = "maps";
-// A key of kDone: the legends of these maps have a class under its earlier name.
-inline constexpr const char* kHasOldLegends = "has_old_legends";
 inline constexpr const char* kKeptForStudies = "result";  // the folder of `predict --result`
 
 // Below the work folder, for the kinds "classify", "test" and "study".

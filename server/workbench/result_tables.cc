@@ -131,11 +131,17 @@ void pass_classes_to_study(Project& project, int result) {
   const fs::path file =
       project.work() / result_folder(project, result) / kKeptForStudies / "result.json";
   const Json reviews = list_reviews(project, result), before = read_json(file);
-  Json record = before;
+  Json record = before, predicted = Json::object();  // which differs after classes were merged
+  for (Json found = read_json(file.parent_path() / "../classes.json");
+       Json & row : found.at("images"))
+    predicted[row.at("image").get<std::string>()] = row["class"];
   for (Json& row : record.at("images")) {
     row.erase("given");
-    if (const std::string image = row.at("image"); reviews.contains(image))
-      row["given"] = reviews[image]["class"];
+    const std::string image = row.at("image");
+    const Json name = reviews.contains(image) ? reviews[image]["class"] : predicted[image];
+    if (name.is_string() && row.contains("label") &&
+        name != before["classes"][row["label"].get<std::size_t>()])
+      row["given"] = name;
   }
   if (record != before) write_json(file, record);
 }

@@ -275,7 +275,6 @@ Words command_for_maps(Project& project, int number, const fs::path& folder) {
   project.consents().check_module(project.work() / model);
   PredictOptions options = asked_of_prediction(asked, result_folder(project, number));
   options.map_folder = folder;
-  separate_objects(facts_of_model(project.work() / model), asked, options);
   return project.on_device(command_to_predict(model, images_of_task(project, asked),
                                               std::move(options), {"--skip-bad"}));
 }

@@ -57,23 +57,31 @@ bool has_its_file(Project& project, const NamedRows& table, const NamedRows::Row
   return !content.empty() && content == table.cell(row, "content");
 }
 
-// The classes that the next training takes from the project's images, by their names below the
-// root.
+// Those under which whole images have their labels, also while a person paints.
+Settings settings_of_labels(Project& project) {
+  Settings settings = project.settings();
+  if (settings.own != kOwnPixels) return settings;
+  settings.own = kOwnImages;
+  return CorrectionTable(project, settings).classes().empty() ? settings.without_own() : settings;
+}
+
+// The classes that a training takes from the project's images, by their names below the root.
 Corrections labels_of_project(Project& project) {
-  const Settings settings = project.settings();
-  if (settings.own == kOwnPixels || settings.recipe().labels.within_sources()) return {};
+  const Settings settings = settings_of_labels(project);
+  if (settings.recipe().labels.within_sources()) return {};
   const fs::path images = below(project.root(), settings.folder);
   Corrections labels;
+  bool is_listed = true;
   try {
     for (const LabelledFile& entry : Surveyed(images, settings).settings.scan(images).files)
       labels[below_root(settings.folder, entry_name(entry))] = entry.class_name;
   } catch (const Error&) {
-    return {};  // the page asks where the classes are
+    is_listed = false;  // the page asks where the classes are; a person's own still hold
   }
   CorrectionTable table(project, settings);
   table.follow();
   for (const auto& [image, name] : table.classes()) {
-    if (labels.contains(image)) labels[image] = name;
+    if (!is_listed || labels.contains(image)) labels[image] = name;
   }
   std::erase_if(labels, [&](const auto& one) {
     return one.second.empty() || std::ranges::contains(settings.ignored, one.second);
@@ -117,7 +125,10 @@ class GivenClasses {
 
   // Null if it has none.
   const NamedRows::Row* review_of(const std::string& path) {
-    if (const NamedRows::Row* own = by_path_[path])
+    const NamedRows::Row* own = by_path_[path];
+    const bool is_replaced = own != nullptr && fs::exists(file_of_review(project_, path)) &&
+                             !has_its_file(project_, reviews, *own);
+    if (own != nullptr && !is_replaced)
       return finds_copies ? by_content_[reviews.cell(*own, "content")] : own;
     // The project may have very many images, so only those with a dropped namesake are read.
     const bool may_be_copy =
@@ -195,7 +206,7 @@ Json list_reviews(Project& project, int result) {
   const std::string place = place_of_result(project, result);
   const Json found = read_json(project.work() / result_folder(project, result) / "classes.json");
   GivenClasses given(project);
-  auto authors = CorrectionTable(project, project.settings()).authors();
+  auto authors = CorrectionTable(project, settings_of_labels(project)).authors();
   for (const Json& row : found.at("images")) {
     const std::string image = row.value("image", "");
     if (const std::string label = given.label_of(place + image); !label.empty()) {
@@ -223,7 +234,7 @@ void review_predictions(Project& project, int result, const Json& reviews,
     predicted[row.value("image", "")] = row.value("class", "");
   GivenClasses given(project);
   NamedRows table = given.reviews;
-  const Settings settings = project.settings();
+  const Settings settings = settings_of_labels(project);
   std::vector<std::string> named = ClassTable(project).named(kOwnImages), added;
   named.append_range(given.labels | std::views::values);
   auto classes = json_get<std::set<std::string>>(found, "classes", "result");
@@ -298,6 +309,25 @@ void remove_review(Project& project, const std::string& path) {
   if (std::erase_if(table.rows,
                     [&](const auto& row) { return path_of_review(table, row) == path; }) > 0)
     table.write(project.work() / kReviewTable);
+}
+
+void remove_reviews_of(Project& project, const std::vector<std::string>& images) {
+  const auto lock = project.lock();
+  const Settings settings = project.settings();
+  NamedRows table = read_reviews(project);
+  if (table.rows.empty()) return;
+  std::set<std::string> paths, contents;
+  for (const std::string& image : images) {
+    paths.insert(kOfRoot + image);
+    if (settings.recipe().channel_files.empty())
+      contents.insert(project.contents().of(project.root() / image));
+  }
+  const auto is_meant = [&](const auto& row) {
+    const std::string path = path_of_review(table, row);
+    return paths.contains(path) ||
+           (!path.starts_with(kOfRoot) && contents.contains(table.cell(row, "content")));
+  };
+  if (std::erase_if(table.rows, is_meant) > 0) table.write(project.work() / kReviewTable);
 }
 
 bool has_reviews_in_upload(Project& project, int upload) {

@@ -39,6 +39,8 @@ void review_predictions(Project& project, int result, const Json& reviews,
 // its `file` in an `upload` or a `folder`.
 Json list_all_reviews(Project& project);
 void remove_review(Project& project, const std::string& path);
+// Also those of dropped copies. `images` are names below the root.
+void remove_reviews_of(Project& project, const std::vector<std::string>& images);
 void rename_in_reviews(Project& project, const std::string& from, const std::string& to);
 bool has_reviews_of(Project& project, const std::string& class_name);
 bool has_reviews_in_upload(Project& project, int upload);

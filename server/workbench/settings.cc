@@ -3,6 +3,8 @@
 
 #include <re2/re2.h>
 
+#include <utility>
+
 #include "libfrag/base/unicode.h"
 #include "libfrag/dataset/recipe/label_pattern.h"
 #include "libfrag/dataset/recipe/recipe_toml.h"
@@ -36,6 +38,13 @@ Settings Settings::with_own(const char* kind) const {
   changed.own = kind;
   if (keys.contains("labels")) changed.replaced = keys["labels"];
   changed.keys.erase("labels");
+  return changed;
+}
+
+Settings Settings::without_own() const {
+  Settings changed = *this;
+  changed.own.clear();
+  if (!replaced.is_null()) changed.keys["labels"] = std::exchange(changed.replaced, {});
   return changed;
 }
 

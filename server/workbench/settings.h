@@ -49,6 +49,8 @@ struct Settings {
   LabelledFile row_of(const std::filesystem::path& images, const std::string& name) const;
   // The same settings with these own labels.
   Settings with_own(const char* kind) const;
+  // The same settings with the labels that those have replaced.
+  Settings without_own() const;
 };
 
 // Whether a painted class is the ground between the objects.

@@ -25,6 +25,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kNetworkOfLastRun = "auto-training/tested.safetensors";
+constexpr const char* kKeyOfStoppedRun = "auto-training/command.sha256";
 
 void keep_model(Project& project, int number, Json made) {
   const fs::path folder = project.work() / kModels / std::to_string(number);
@@ -82,7 +83,13 @@ Task prepare_training(Project& project, const Json& asked, int used) {
   keys.update(input.keys);
   write_file_atomic(project.work() / "recipe.toml", keys_to_toml(keys));
   const std::string title = json_get_or(asked, "title", project.root().filename().string(), "task");
-  write_json(project.work() / kMade, {{"settings", to_json(settings)},
+  // A stopped training goes on only with the same options, and may have left a network itself.
+  const bool was_stopped = fs::exists(project.work() / kTraining / kKeyOfStoppedRun) &&
+                           fs::exists(project.work() / kMade);
+  const bool warm_start = was_stopped ? read_json(project.work() / kMade).value("warm_start", false)
+                                      : has_network_of_pixels(project);
+  write_json(project.work() / kMade, {{"warm_start", warm_start},
+                                      {"settings", to_json(settings)},
                                       {"corrections", table.classes()},
                                       {"joined", input.is_joined},
                                       {"reviews", digest_of_reviews(project)},
@@ -111,7 +118,7 @@ TaskPlan plan_training(Project& project, int number) {
                        .from_scratch = settings.from_scratch || is_quick,
                        .frozen = unit == "pixel" && !has_network,
                        .title = json_get_or(made, "title", std::string(), kMade),
-                       .warm_start = has_network && has_network_of_pixels(project),
+                       .warm_start = has_network && json_get_or(made, "warm_start", false, kMade),
                        .workers_only = on_grid};
   if (fs::exists(project.work() / kLabelHistory)) options.history = kLabelHistory;
   if (fs::exists(project.work() / kClassTable)) options.colours = kClassTable;

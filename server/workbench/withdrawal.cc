@@ -135,6 +135,13 @@ std::uint64_t remove_results_with(Project& project, const NamedFiles& named, std
       const bool has_them = is_upload ? std::ranges::any_of(named.uploads, is_in_folder)
                                       : result.at("when") >= arrival &&
                                             std::ranges::any_of(named.files, is_in_folder);
+      // The maps of a classifier of images are drawn for their export, from the folder of that
+      // time.
+      const fs::path maps =
+          project.work() / folder_of_task({kind, result.at("number").get<int>()}) / kMapsOfResult;
+      if (time_of_arrival(maps) >= arrival && std::ranges::any_of(named.files, is_in_folder) &&
+          !is_upload)
+        remove_tree(maps);
       if (!has_them) continue;
       if (result.value("suits_studies", false))
         remove_studies_with(project, result.at("number").get<int>());

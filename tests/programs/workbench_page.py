@@ -207,6 +207,8 @@ class Page:
     def download(self, selector):
         folder = Path("downloads").absolute()
         self.tab.call("Page.setDownloadBehavior", behavior="allow", downloadPath=str(folder))
+        self.wait(f"{element(selector)} !== null")
+        self.tab.value(f"{element(selector)}.closest('details')?.setAttribute('open', '')")
         self.wait(f"{element(selector)}?.checkVisibility()")
         file = folder / self.tab.value(f"{element(selector)}.getAttribute('download')")
         file.unlink(missing_ok=True)
@@ -268,9 +270,11 @@ class Page:
 
     def screenshots(self, name):
         """Checks the fit. If FRAG_SCREENSHOTS names a folder, saves the view in dark and light."""
+        if folder := os.environ.get("FRAG_SCREENSHOTS"):
+            self.save_screenshots(folder, name)
         self.check_fit()
-        if not (folder := os.environ.get("FRAG_SCREENSHOTS")):
-            return
+
+    def save_screenshots(self, folder, name):
         for scheme, suffix in ("dark", "-dark"), ("light", ""):
             feature = {"name": "prefers-color-scheme", "value": scheme}
             self.tab.call("Emulation.setEmulatedMedia", features=[feature])

@@ -172,7 +172,9 @@ async function count_positives(items, result, columns = []) {
   const positive = threshold_for(columns);
   const { images } = positive ? await objects_of(result, positive.column) : {};
   const is_above = (value) => value !== null && value > positive.above;
-  for (const item of items) item.positive = positive && (images[item.image] ?? []).filter(is_above).length;
+  for (const item of items) {
+    item.positive = positive && (images[item.image] ?? []).filter(is_above).length;
+  }
 }
 
 async function rename_result() {

@@ -42,12 +42,13 @@ function entries_of_result(result) {
   const query = `?result=${number}`;
   const { folder, recipe } = project.settings;
   const has_specimens = result.suits_studies && result.folder === folder && recipe.group;
-  const can_redraw = project.models.some((one) => one.number === result.model);
-  const maps = (kind, is_old = false) => {
-    const href = `${project.files}${kind}.zip${query}`;
-    const task = (!has_maps || is_old) && { form: "maps", result: number };
-    return { name: `${kind}-${number}.zip`, href: task ? () => href : href, task };
-  };
+  const maps = (kind) => ({
+    name: `${kind}-${number}.zip`,
+    href: has_maps
+      ? `${project.files}${kind}.zip${query}`
+      : () => `${project.files}${kind}.zip${query}`,
+    task: !has_maps && { form: "maps", result: number },
+  });
   return [
     {
       id: "table",
@@ -99,7 +100,7 @@ function entries_of_result(result) {
       id: "overlays",
       title: "Overlays",
       about: "With a legend, and a scale bar if the scale is known.",
-      ...maps("overlays", result.has_old_legends && can_redraw),
+      ...maps("overlays"),
     },
     !of_groups && {
       id: "outlines",
@@ -216,7 +217,8 @@ function section(title, entries, usual = 1) {
   const rest = items.splice(usual);
   const summary = make("summary", {}, `${rest.length} more`);
   if (!items.length) return [];
-  return [make("h3", {}, title), list(items), rest.length ? make("details", {}, summary, list(rest)) : ""];
+  const folded = rest.length ? make("details", {}, summary, list(rest)) : "";
+  return [make("h3", {}, title), list(items), folded];
 }
 
 function open_menu() {

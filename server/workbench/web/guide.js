@@ -89,7 +89,10 @@ function lack_of_strokes() {
   if (place.task === "count" && classes.length && !classes.some(is_background))
     return {
       text: "Objects are found against a class that is named background.",
-      action: ["Add that class", () => change_own("v1/classes", { of: "pixels", to: "background" })],
+      action: [
+        "Add that class",
+        () => change_own("v1/classes", { of: "pixels", to: "background" }),
+      ],
     };
   if (classes.length < 2 || !painted.length)
     return { text: `Paint ${first}.`, action: ["Open an image", open] };

@@ -133,7 +133,11 @@ function show_lists() {
       corrected().length > 0 &&
         filter_button({ kind: "corrected" }, "Corrected", number(corrected().length)),
       project.reviewed.length > 0 &&
-        filter_button({ kind: "reviewed" }, "Reviewed predictions", number(project.reviewed.length)),
+        filter_button(
+          { kind: "reviewed" },
+          "Reviewed predictions",
+          number(project.reviewed.length),
+        ),
       copies?.length > 0 && filter_button({ kind: "copies" }, "Copies", number(copies.length)),
       left_out().length > 0 &&
         filter_button({ kind: "left out" }, "Left out", number(left_out().length)),

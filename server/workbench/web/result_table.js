@@ -42,7 +42,8 @@ function review_control(item) {
   select.value = name;
   confirm.disabled = Boolean(name);
   // The rows keep their places, so that none moves under the pointer.
-  const take = (chosen) => store(chosen || null).then(() => show_rows($("answers").tBodies[0].rows.length));
+  const take = (chosen) =>
+    store(chosen || null).then(() => show_rows($("answers").tBodies[0].rows.length));
   select.onchange = () => take(select.value);
   const author = make("span", { class: "soft" }, by ? `by ${by}` : "");
   return make("span", { class: "buttons review" }, confirm, select, author);
@@ -84,7 +85,8 @@ function check_cell(item) {
 
 function class_cell(item) {
   const name = class_given(item) ?? item.class;
-  const note = name === item.class ? "" : make("span", { class: "soft" }, ` (model: ${item.class})`);
+  const note =
+    name === item.class ? "" : make("span", { class: "soft" }, ` (model: ${item.class})`);
   return make("td", {}, make("span", { class: "named" }, swatch(item.colour_of(name)), name), note);
 }
 
@@ -94,7 +96,8 @@ const COLUMNS = [
   [
     "Check it",
     "class",
-    (item) => item.probability - needs_check(item) * (1 + is_unfamiliar(item)) + Boolean(class_given(item)),
+    (item) =>
+      item.probability - needs_check(item) * (1 + is_unfamiliar(item)) + Boolean(class_given(item)),
     check_cell,
   ],
   [
@@ -172,7 +175,10 @@ function open(index) {
 }
 
 // It begins at the first image to which nobody has given a class.
-export const review_open_ones = () => open(Math.max(0, listed.findIndex((one) => !class_given(one))));
+export function review_open_ones() {
+  const first = listed.findIndex((one) => !class_given(one));
+  return open(Math.max(0, first));
+}
 
 function columns_of(items) {
   const columns = COLUMNS.filter(([, key]) => items[0]?.[key] !== undefined);

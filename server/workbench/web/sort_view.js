@@ -283,7 +283,9 @@ function label(name_of, how = "chosen") {
     const corrects =
       note_on_replacing("images") && rows.every((row, i) => row.class === "" && entries[i]);
     const earlier = corrects && entries.map((entry) => [entry, class_of(entry)]);
-    const is_stored = await (corrects ? store_corrections(entries.map((entry) => [entry, ""])) : store(rows));
+    const is_stored = await (corrects
+      ? store_corrections(entries.map((entry) => [entry, ""]))
+      : store(rows));
     if (is_stored) undone.push(() => (corrects ? store_corrections(earlier) : store(before)));
     show_actions();
     if (document.activeElement !== $("sort-new")) sheet.focus(); // its next name may be under way

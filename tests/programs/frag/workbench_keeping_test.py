@@ -205,11 +205,35 @@ def check_reviews():
     assert {row[0] for row in model["held_out"][1:]} == set(names[1:])
 
 
+def check_merged_classes_and_replaced_files():
+    """A withdrawal reads the time of a model's file, so a renaming must keep that."""
+    names = synth("merged", 4)
+    weights = Path("merged.workbench/models/1/weights.safetensors")
+    with workbench("merged") as bench:
+        bench.ask("/v1/settings", {"encoder": "../encoder"})
+        for name in names[1:]:
+            label(bench, name, name.split("/")[0])
+        bench.train()
+        trained = weights.stat().st_mtime_ns
+        bench.ask("/v1/task", {"do": "classify", "model": 1, "folder": "."})
+        bench.wait_for_task()
+        bench.ask("/v1/results/1/reviews", {"reviews": [{"image": names[0], "class": "cells"}]})
+        for old, new in ("cells", "foam"), ("fibres", "foam"):
+            bench.ask("/v1/classes", {"of": "images", "from": old, "to": new})
+        assert weights.stat().st_mtime_ns == trained and b"foam" in weights.read_bytes()
+        table = bench.request("GET", bench.ask("/v1/project")["files"] + "classes.csv?result=1")[1]
+        rows = list(csv.DictReader(table.decode().splitlines()))
+        assert {row[key] for row in rows for key in ("class", "final_class")} == {"foam", "network"}
+        assert names[0] in bench.ask("/v1/results/1/reviews")
+        Image.new("L", (160, 128)).save(f"merged/{names[0]}")
+        assert names[0] not in bench.ask("/v1/results/1/reviews")
+
+
 def check_resumed_result():
     """The lock of tasks holds the command, so the stop cannot come too late."""
     asked = {"do": "classify", "model": 1, "folder": "cells", "tile": 64}
     with workbench("mended") as bench:
-        for wrong in {"reading": {"output": "x"}}, {"regions": {"../a": [[[0, 0]] * 3]}}:
+        for wrong in ({"reading": {"output": "x"}}, {"regions": {"../a": [[[0, 0]] * 3]}}):
             assert bench.request("POST", "/v1/task", asked | wrong)[0] == 400
         with open("mended.workbench/task.lock", "wb") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
@@ -283,6 +307,7 @@ with tempfile.TemporaryDirectory() as work:
     check_renamed_table_of_0_3_0()
     check_first_labels()
     check_reviews()
+    check_merged_classes_and_replaced_files()
     check_resumed_result()
     check_bad_models()
     check_patients()

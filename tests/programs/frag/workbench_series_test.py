@@ -63,16 +63,24 @@ class Series:
         self.reviews = {}
         self.classes = sorted(set(labels.values()))
         self.predicted = {
-            n: {row["image"]: row["class"] for row in rows_of(self.work / f"results/{n}/classes.csv")}
+            n: {
+                row["image"]: row["class"]
+                for row in rows_of(self.work / f"results/{n}/classes.csv")
+            }
             for n in (1, 2, 3)
         }
         self.files = bench.ask("/v1/project")["files"]
 
     def label(self):
-        image, name = self.random.choice(self.loose), self.random.choice([*self.classes, None])
+        image, name = (
+            self.random.choice(self.loose),
+            self.random.choice([*self.classes, None, ""]),
+        )
         self.bench.ask("/v1/labels", {"labels": [{"image": image, "class": name}]})
         self.labels.pop(image, None)
         self.labels |= {image: name} if name else {}
+        if name == "":  # it is left out
+            self.reviews.pop(image, None)
 
     def review(self):
         if not self.predicted:
@@ -121,7 +129,9 @@ class Series:
             table = self.bench.request("GET", f"{self.files}classes.csv?result={result}")[1]
             for row in csv.DictReader(table.decode().splitlines()):
                 image = row["image"]
-                origin = "label" if image in self.labels else "review" if image in given else "model"
+                origin = (
+                    "label" if image in self.labels else "review" if image in given else "model"
+                )
                 assert row["class"].lstrip("'") == predicted[image]
                 assert row["final_class"].lstrip("'") == given.get(image, predicted[image])
                 assert row["final_class_from"] == origin

@@ -77,6 +77,7 @@ def check_classes(page):
 def check_package(page):
     """Fiji and ilastik get a map, with the bit depth of the training and the stated credits."""
     page.click("#export")
+    page.click("#export-lists > :last-child summary")
     page.click("#export-author")
     page.tab.call("Input.insertText", text="--A. Müller")
     page.choose("#export-licence", "MIT")

@@ -124,8 +124,11 @@ def check_renaming(page, bench, image, name):
     for _ in range(2):
         page.click("#answers .review button:enabled")
         page.wait_until(
-            lambda: len(page.each("#answers .review button:disabled"))
-            == len(bench.ask("/v1/results/1/reviews")) > 1,
+            lambda: (
+                len(page.each("#answers .review button:disabled"))
+                == len(bench.ask("/v1/results/1/reviews"))
+                > 1
+            ),
             "the review",
         )
     page.choose("#in-place", "All of them")
@@ -155,7 +158,9 @@ def check_labels(page, bench):
     bench.wait_for_task()
     study = Path("flat.workbench/studies/1/study")
     counted = {one["image"]: one["image_share_foam"] for one in rows_of(study / "images.csv")}
-    assert all((counted[name] == "1") == (one["final_class"] == "foam") for name, one in rows.items())
+    assert all(
+        (counted[name] == "1") == (one["final_class"] == "foam") for name, one in rows.items()
+    )
     assert "that a person had given" in (study / "methods.txt").read_text()
 
 
@@ -277,7 +282,10 @@ def check_study(page):
     page.choose("#study-specimen", "Word 2 ")
     page.go_on("Evaluate")
     page.wait_for(EVALUATED)
-    for field, name in ("[data-study=object_name]", "nuclei"), ("[data-name='Alexa 488']", "pERK"):
+    for field, name in (
+        ("[data-study=object_name]", "nuclei"),
+        ("[data-name='Alexa 488']", "pERK"),
+    ):
         page.tab.value(f"""Object.assign({element(field)}, {{value: "{name}"}})
             .dispatchEvent(new Event("change"))""")
     page.go_on("Evaluate")
