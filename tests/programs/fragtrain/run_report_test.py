@@ -48,7 +48,8 @@ def check_measured(folder):
     words = words_of(page)
     output = ["--json", "--threads", 1, "--predictions", folder / "eval.csv"]
     answer = json.loads(program("fragtrain", "eval", *request, *output))
-    assert "<b>Mine" in words and '120 fragments of 6 sources of 6 specimens of split "test"' in words
+    assert "<b>Mine" in words
+    assert '120 fragments of 6 sources of 6 specimens of split "test"' in words
     assert answer["dataset"][:12] in words
     sources = answer["by_source"]
     for name, value, interval in (

@@ -173,7 +173,7 @@ TEST_CASE("two groups for train, val and test are in train and test, and a note 
   for (std::uint64_t seed = 1; seed <= 9; ++seed)
     CHECK(choose_splits(two, splits, seed) == std::vector<std::uint32_t>{2, 0});
   CHECK(note_on_splits(splits, std::vector<std::uint64_t>{60, 0, 40})
-            .find("there is no split val, because there are too few groups") == 0);
+            .find("there is no split val, because there are too few specimens") == 0);
 }
 
 TEST_CASE("percentages that do not sum to 100 give a note, ratios do not") {

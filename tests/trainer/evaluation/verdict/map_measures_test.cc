@@ -75,7 +75,7 @@ TEST_CASE("a test on strokes grades the labelled pixels, and not the maps", "[ma
   CHECK_THAT(unwrapped(format_verdict(verdict)),
              Catch::Contains("hole maps are untested") &&
                  Catch::Contains("On the labelled pixels, the mean IoU") &&
-                 Catch::Contains("cheapest test is a point count") &&
+                 Catch::Contains("A point count tests and corrects them") &&
                  !Catch::Contains("maps have") && !Catch::Contains("maps look"));
 }
 
