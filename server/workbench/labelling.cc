@@ -37,6 +37,14 @@ std::string digest_of_files(const fs::path& folder) {
   return digest.hex();
 }
 
+// Whether the next training would read this class from the names of the files, or from a table.
+bool is_class_of_files(Project& project, const std::string& name) {
+  const Settings settings = project.settings();
+  return settings.own.empty() &&
+         std::ranges::contains(settings.scan(below(project.root(), settings.folder)).files, name,
+                               &LabelledFile::class_name);
+}
+
 Stroke stroke_in(const Json& asked, const std::map<std::string, std::uint8_t>& values) {
   constexpr double kLargestRadius = 8192;
   Stroke stroke{.image = json_get<std::string>(asked, "image", "stroke"),
@@ -133,6 +141,9 @@ void Labelling::remove_class(const std::string& own, const std::string& name) {
 
 void Labelling::rename_class(const std::string& own, const std::string& from,
                              const std::string& to) {
+  if (own == kOwnImages && is_class_of_files(project_, from))
+    throw http::HttpError(
+        409, in_quotes(from) + " is a class of your folders or your table; rename it there");
   ClassTable(project_).rename(own, from, to);
   if (own == kOwnImages) {
     CorrectionTable(project_, project_.settings().with_own(kOwnImages)).rename(from, to);

@@ -126,6 +126,13 @@ class Renaming {
   const std::string from_, to_;
 };
 
+// Reviews hold for all classifiers of images, so those that have learned from folders count too.
+bool has_learned(const std::string& own, const Json& made) {
+  const Json& unit = made["unit"];
+  return made["settings"]["own"] == own ||
+         (own == kOwnImages && (unit == "image" || unit == "group"));
+}
+
 // A study joins only results that name the same digest of the weights, so these get the new one.
 void rename_in_weights(const Project& project, int model, const Renaming& renaming) {
   const fs::path file = project.work() / model_folder(project, model) / kModelFile;
@@ -164,7 +171,7 @@ void rename_in_outputs(Project& project, const std::string& own, const std::stri
   for (const Json& made : list_models(project)) {
     const int number = made["number"];
     const fs::path folder = project.work() / model_folder(project, number);
-    if (made.contains("file") || made["settings"]["own"] != own) {
+    if (made.contains("file") || !has_learned(own, made)) {
       of_other_labels.emplace_back(number);
     } else if (renaming.applies_to(facts_of_model(folder).at("classes"))) {
       rename_in_weights(project, number, renaming);

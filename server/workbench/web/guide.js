@@ -142,6 +142,7 @@ function lack_of_results() {
   if (running() === "classify") return { text: "Wait for the results." };
   const result = project.result;
   if (!result || result.model !== project.model?.number) {
+    if (project.results.some((one) => one.model === project.model?.number)) return undefined;
     let action = ["Choose images", press("pick-files")];
     const verb = place.task === "count" ? "Count in" : "Measure";
     if (unit_of_task() && own.images?.length) action = [`${verb} all images`, classify_all];

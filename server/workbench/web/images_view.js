@@ -243,7 +243,7 @@ function chosen_items() {
   if (chosen.kind === "corrected") return ["that you have corrected", corrected()];
   if (chosen.kind === "reviewed")
     return [
-      "whose review the training learns",
+      "that you have reviewed, and that the next training will learn",
       project.reviewed.map((one) => ({ ...one, name: one.file })),
     ];
   if (chosen.kind === "left out") return ["left out", left_out()];

@@ -99,7 +99,8 @@ function show_settings() {
     : "";
   $("encoder").value = encoder;
   $("encoder-choice").hidden = from_scratch || project.shared || per === "object";
-  $("download-note").hidden = $("encoder-choice").hidden || Boolean(encoder);
+  const has_encoder = project.models.some((one) => one.settings && !one.settings.from_scratch);
+  $("download-note").hidden = $("encoder-choice").hidden || Boolean(encoder) || has_encoder;
   let units = [option("", "image"), option("group", "patient or specimen")];
   if (has_marks()) units = [option("", "fragment"), option("pixel")];
   $("per").replaceChildren(...(own === "pixels" ? [option("", "pixel")] : units));

@@ -90,6 +90,11 @@ function class_cell(item) {
   return make("td", {}, make("span", { class: "named" }, swatch(item.colour_of(name)), name), note);
 }
 
+function probability_cell(item) {
+  const is_overruled = (class_given(item) ?? item.class) !== item.class;
+  return make("td", {}, percent(item.probability), is_overruled ? ` for ${item.class}` : "");
+}
+
 // A column has a title, the key of an item that it needs, a value to sort by, and a cell.
 const COLUMNS = [
   ["Image", "name", (item) => item.name, (item) => make("th", { scope: "row" }, item.name)],
@@ -110,7 +115,7 @@ const COLUMNS = [
     "Probability",
     "class",
     (item) => item.probability,
-    (item) => make("td", {}, percent(item.probability)),
+    probability_cell,
   ],
   [
     "Unlike the training images",

@@ -229,6 +229,27 @@ def check_merged_classes_and_replaced_files():
         assert names[0] not in bench.ask("/v1/results/1/reviews")
 
 
+def check_renamed_class_of_folders():
+    """A class is never split in two: the old name stays everywhere, or nowhere."""
+    names = synth("named", 4)
+    renaming = {"of": "images", "from": "cells", "to": "foam"}
+    with workbench("named") as bench:
+        bench.ask("/v1/settings", {"encoder": "../encoder"})
+        bench.train()
+        bench.ask("/v1/task", {"do": "classify", "model": 1, "folder": "."})
+        bench.wait_for_task()
+        bench.ask("/v1/results/1/reviews", {"reviews": [{"image": names[-1], "class": "cells"}]})
+        bench.ask("/v1/classes", {"of": "images", "to": "cells"})
+        status, answer = bench.request("POST", "/v1/classes", renaming)[:2]
+        assert status == 409 and "rename it there" in str(answer), answer
+        label(bench, names[0], "cells")
+        bench.ask("/v1/classes", renaming)
+        table = bench.request("GET", bench.ask("/v1/project")["files"] + "classes.csv?result=1")[1]
+        rows = list(csv.DictReader(table.decode().splitlines()))
+        classes = {row[key] for row in rows for key in ("class", "final_class")}
+        assert "foam" in classes and "cells" not in classes, classes
+
+
 def check_resumed_result():
     """The lock of tasks holds the command, so the stop cannot come too late."""
     asked = {"do": "classify", "model": 1, "folder": "cells", "tile": 64}
@@ -308,6 +329,7 @@ with tempfile.TemporaryDirectory() as work:
     check_first_labels()
     check_reviews()
     check_merged_classes_and_replaced_files()
+    check_renamed_class_of_folders()
     check_resumed_result()
     check_bad_models()
     check_patients()
