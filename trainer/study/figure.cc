@@ -169,9 +169,10 @@ class FigureDrawing {
     std::vector<std::string> titles;
     titles.reserve(study_.factors.size());
     for (const Factor& one : study_.factors) titles.push_back(one.title);
-    return (study_.conditions.size() > 1
-                ? "The panels differ in " + listed_in_words(titles) + ". Each shows the"
-                : "The panels show the") +
+    return (study_.conditions.size() == 1 ? "The panels show the"
+            : titles.size() == 1
+                ? "For each condition, the figure shows the"
+                : "The panels differ in " + listed_in_words(titles) + ". Each shows the") +
            " image whose " + study_.leading_measure().words + " was nearest to the mean" +
            (has_choice ? ", preferring those that resembled the training images" : "") +
            (is_cropped_ ? ", cropped to its centre" : "") +

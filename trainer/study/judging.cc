@@ -182,7 +182,8 @@ void add_doubts(StudyMeasure& measure, const Study& study) {
             " of the objects of a condition have no value");
   doubt(measure.key == ObjectQuestion().key() && study.mixes_fields,
         "the images differ in their area");
-  doubt(measure.has_heavy_weights, "the weights of large regions decide it");
+  doubt(measure.has_heavy_weights,
+        "it depends much on a few large regions, which also stand for those that the edge cuts");
   const std::string recount = study.count.corrects ? recount_of(study, measure.number) : "";
   doubt(!recount.empty(), recount);
 }
@@ -249,8 +250,8 @@ void warn_of_measures(const Study& study) {
        {"compare the number per area instead"}});
   warnings.tell([](const StudyMeasure& one) { return one.without_value > kNoticeableObjects; },
                 {"missing_levels",
-                 "some objects have no ring, or their image lacks the channel, so these are of the "
-                 "others"});
+                 "these measurements leave out the objects that have no free surroundings, or "
+                 "whose image lacks the channel"});
   warnings.tell(&StudyMeasure::has_heavy_weights,
                 {"heavy_weights",
                  "a large region has a weight for others that the edge would cut, and these "

@@ -65,9 +65,6 @@ class StudyMethods {
     return std::ranges::count(measures_, key, &StudyMeasure::key) > 0;
   }
   bool is_corrected() const { return study_.count.corrects && reports(kShareOfArea); }
-  std::string name_of_class(const StudyMeasure& one) const {
-    return study_.model().classes[one.number];
-  }
 
   // Without what it says on area fractions, if that is outdated or beside the point.
   std::string paragraph_of_model() const {
@@ -268,10 +265,11 @@ class StudyMethods {
       describe_separation();
     if (std::ranges::any_of(measures_, is_of_shapes)) {
       study_.options.unweighted
-          ? say("Regions at the edge of the field were excluded, without a correction for that.")
-          : say("Regions at the edge of the field were excluded, and the others were weighted by "
-                "the "
-                "Miles-Lantu\u00e9joul correction (ISO 13322-1).",
+          ? say("For numbers per area, sizes and shapes, regions at the edge of the field were "
+                "excluded, without a correction for that.")
+          : say("For numbers per area, sizes and shapes, regions at the edge of the field were "
+                "excluded, and the others were weighted by the Miles-Lantu\u00e9joul correction "
+                "(ISO 13322-1).",
                 "ISO 13322-1:2014. Particle size analysis. Image analysis methods. Part 1: Static "
                 "image "
                 "analysis methods.");
@@ -292,10 +290,11 @@ class StudyMethods {
     if (reports("aspect_ratio"))
       say("The aspect ratio is the mean ratio of the axes of their fitted ellipses.");
     if (reports("intercept"))
-      say("The mean chord length of a class was measured along lines in eight directions. It "
-          "ignores "
-          "boundaries within the class, so for a matrix it is the mean free path, and not a grain "
-          "size.");
+      say(std::string(
+              "The mean chord length of a class was measured along lines in eight directions.") +
+          (study_.model().separated ? ""
+                                    : " It ignores boundaries within the class, so for a matrix it "
+                                      "is the mean free path, and not a grain size."));
   }
 
   void describe_gaps() {
@@ -305,7 +304,7 @@ class StudyMethods {
         say("No object was above the threshold in " + count_of(one->lacking, "specimen") +
             ", which did not count for the " + one->words + ".");
       } else if (one->lacking > 0)
-        gaps[{name_of_class(*one), one->lacking}].push_back(one->words);
+        gaps[{study_.name_of_class(*one), one->lacking}].push_back(one->words);
     }
     for (const auto& [gap, words] : gaps)
       say("For " + gap.first + ", " + format_count(gap.second) + " of " +
@@ -315,7 +314,7 @@ class StudyMethods {
   }
 
   void describe_test_of_maps() {
-    if (!study_.has_maps()) return;
+    if (!study_.has_maps() || study_.model().separated.by == Separated::By::masks) return;
     const Json& verdict = study_.model().verdict;
     if (study_.is_tested && verdict.value("average_precision", Json()).is_number()) {
       say("On held-out images, the objects had an average precision of " +
@@ -326,7 +325,8 @@ class StudyMethods {
     }
     std::vector<std::string> errors, tests, missed, untested;
     for (const StudyMeasure* one : measures_) {
-      const std::string name = name_of_class(*one), words = "the " + one->words + " of " + name;
+      const std::string name = study_.name_of_class(*one),
+                        words = "the " + one->words + " of " + name;
       if (one->question) continue;
       if (!one->size) {
         if (!one->deviation.empty()) errors.push_back(one->deviation + " for " + name);

@@ -38,8 +38,9 @@ ObjectNames::ObjectNames(const StudyOptions& options, const ObjectColumns& colum
     };
     const auto old = std::ranges::find_if(columns.channels(), is_named);
     if (old == columns.channels().end())
-      throw Error(Errc::usage, "<channel_name> takes OLD=NEW, but not "_spelled + in_quotes(text) +
-                                   "; the channels are " + join(columns.channels(), ", "));
+      throw Error(Errc::usage, "<channel_name> is "_spelled + in_quotes(text) +
+                                   "; give OLD=NEW, where OLD is one of the channels " +
+                                   join(columns.channels(), ", "));
     channels_[*old] = text.substr(old->size() + 1);
   }
 }

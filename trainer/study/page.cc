@@ -48,8 +48,7 @@ std::string section_of_kind(const Study& study, const MeasureKind& kind, const s
 
 std::string section_of_specimens(const Study& study, const MeasureKind& kind) {
   std::vector<std::string> headings{"specimen", "condition", "#images", "#unfamiliar", "#left out"};
-  for (const std::size_t m : kind)
-    headings.push_back("#" + study.model().classes[study.measures[m].number]);
+  for (const std::size_t m : kind) headings.push_back("#" + study.name_of_class(study.measures[m]));
   const StudyMeasure& first = study.measures[kind.front()];
   const int decimals = decimals_of_measure(study, first);
   std::vector<std::vector<std::string>> rows;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <numbers>
+#include <ranges>
 
 #include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/formats/text_table.h"
@@ -314,12 +315,16 @@ class StudyPlot {
   double left_ = 0, bottom_ = 0, most_ = 1;  // of the panel that is being drawn
 };
 
+MeasureKind main_measures(const Study& study) {
+  return kinds_of_measures(study) | std::views::join |
+         std::views::filter([&](std::size_t m) { return study.measures[m].is_main; }) |
+         std::ranges::to<MeasureKind>();
+}
+
 }  // namespace
 
 std::string file_of_plot(const Study& study, const MeasureKind& kind) {
-  const std::vector<MeasureKind> kinds = kinds_of_measures(study);
-  if (kind == kinds.front() && (study.options.report.empty() || kinds.size() == 1))
-    return "plot.svg";
+  if (kind == kinds_of_measures(study).front() && kind == main_measures(study)) return "plot.svg";
   std::string key = study.measures[kind.front()].key;  // it may have the name of a channel
   std::ranges::replace_if(
       key, [](char one) { return std::string_view("/\\:*?\"<>| ").contains(one); }, '_');
@@ -328,13 +333,10 @@ std::string file_of_plot(const Study& study, const MeasureKind& kind) {
 
 std::vector<Figure> plots_of_study(const Study& study) {
   std::vector<Figure> plots;
-  MeasureKind chosen;
-  for (const MeasureKind& kind : kinds_of_measures(study)) {
-    chosen.insert(chosen.end(), kind.begin(), kind.end());
+  for (const MeasureKind& kind : kinds_of_measures(study))
     plots.push_back(StudyPlot(study).draw(file_of_plot(study, kind), kind));
-  }
   if (plots.empty() || plots.front().name != "plot.svg")
-    plots.insert(plots.begin(), StudyPlot(study).draw("plot.svg", chosen));
+    plots.insert(plots.begin(), StudyPlot(study).draw("plot.svg", main_measures(study)));
   return plots;
 }
 

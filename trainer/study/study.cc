@@ -76,6 +76,11 @@ std::size_t Study::across() const {
   return options.axis.empty() || factors[usual].is_numeric() ? usual : factors.size() - 1 - usual;
 }
 
+std::string Study::name_of_class(const StudyMeasure& measure) const {
+  const std::string& name = model().classes[measure.number];
+  return name == "object" && model().separated ? names.objects() : name;
+}
+
 std::string Study::class_to_name(const StudyMeasure& measure) const {
   const std::string& name = model().classes[measure.number];
   const auto is_of_other = [&](const StudyMeasure& one) {
@@ -83,7 +88,7 @@ std::string Study::class_to_name(const StudyMeasure& measure) const {
   };
   const bool is_needless = measure.is_of_regions() && std::ranges::none_of(measures, is_of_other) &&
                            (name == "object" || !options.object_name.empty());
-  return is_needless ? "" : name;
+  return is_needless ? "" : name_of_class(measure);
 }
 
 const StudyMeasure& Study::leading_measure() const {

@@ -184,6 +184,8 @@ struct Study {
   std::vector<std::string> identities(const Condition& condition) const;
   // The number of the factor along the horizontal axis of a plot.
   std::size_t across() const;
+  // The class that masks and strokes call "object" has the user's name for the objects.
+  std::string name_of_class(const StudyMeasure& measure) const;
   // The name of its class; empty if the name of the objects says all.
   std::string class_to_name(const StudyMeasure& measure) const;
   // The measure that a reader looks at first.

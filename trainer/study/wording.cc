@@ -29,6 +29,7 @@ std::string title_of_measure(const Study& study, const StudyMeasure& measure) {
   if (measure.question) return measure.question->heading(study.names);
   std::string title = measure.words;
   title[0] = static_cast<char>(std::toupper(title[0]));
+  if (measure.size && measure.words.starts_with('D')) title.insert(0, "Diameter ");
   if (measure.size == kNumberMeasure)
     title = measure.unit == "per_mm2" ? "Number per mm\u00b2" : "Number per megapixel";
   if (is_of_whole && !left_out.empty()) {
@@ -148,6 +149,11 @@ std::string advice_on_points(const Study& study) {
   return text + " The variation among specimens adds to that, and only more specimens reduce it.";
 }
 
+// Beside a p-value, "untested" alone would seem to speak of a statistical test.
+static std::string verdict_in_words(const StudyMeasure& measure) {
+  return (measure.verdict == "untested" ? "accuracy " : "") + measure.verdict;
+}
+
 // A column for each class. The rows below the specimens have the mean and its interval.
 static std::string table_of_specimens(const Study& study, const MeasureKind& kind) {
   const Condition& only = study.conditions.front();
@@ -159,7 +165,7 @@ static std::string table_of_specimens(const Study& study, const MeasureKind& kin
     const StudyMeasure& one = study.measures[m];
     const int decimals = decimals_of_measure(study, one);
     auto row = rows.begin();
-    row++->push_back(printable(study.class_to_name(one)) + " (" + one.verdict + ")");
+    row++->push_back(printable(study.class_to_name(one)) + " (" + verdict_in_words(one) + ")");
     for (const double value : only.values[m].values)
       row++->push_back(with_decimals(shown_factor(one) * value, decimals));
     const std::vector<std::string> mean = rows_of_measure(study, one)[1];
@@ -181,12 +187,13 @@ static std::string table_of_conditions(const Study& study, const MeasureKind& ki
     std::vector<std::vector<std::string>> rows = rows_of_measure(study, one);
     for (std::vector<std::string>& row : rows) row[0] = "  " + printable(row[0]);
     rows[0].assign(titles.size(), "");
-    rows[0][0] = printable(study.class_to_name(one)) + " (" + one.verdict + ")";
+    rows[0][0] = printable(study.class_to_name(one)) + " (" + verdict_in_words(one) + ")";
     for (auto& row : rows | std::views::drop(study.class_to_name(one).empty() ? 1 : 0))
       table.add(std::move(row));
   }
   return printable(title_of_measure(study, first)) +
-         (study.class_to_name(first).empty() ? ", " + first.verdict : "") + "\n" + table.text();
+         (study.class_to_name(first).empty() ? ", " + verdict_in_words(first) : "") + "\n" +
+         table.text();
 }
 
 std::string summary_of_study(const Study& study, const Transcript& told) {

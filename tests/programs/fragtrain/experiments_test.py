@@ -253,10 +253,11 @@ def check_true_effects():
 
 def check_paper():
     made = study("of-effect --report share:pore --report d50:pore --show-images")
-    assert [one for one in made["files"] if one.endswith(".svg")] == ["plot.svg"]
-    assert not list(Path("study").glob("plot-*"))
+    plots = {"plot.svg", "plot-share.svg", "plot-d50.svg"}
+    assert {one for one in made["files"] if one.endswith(".svg")} == plots
+    assert {file.name for file in Path("study").glob("*.svg")} == plots
     plot = Path("study/plot.svg").read_text()
-    assert all(f">{text}<" in plot for text in ("A", "B", "Condition", "D50 (\u00b5m)"))
+    assert all(f">{text}<" in plot for text in ("A", "B", "Condition", "Diameter D50 (\u00b5m)"))
     assert plot.count("<circle") == 2 * (6 + 3) and "matrix" not in plot
     for words in ("were masks", "mean absolute error", "D50 is the median", "Welch's t-test"):
         assert words in made["methods"], words
@@ -264,7 +265,7 @@ def check_paper():
     width, height = Image.open("study/figure.png").size
     assert 0.5 < height / width < 1.3 and ".tif" not in Path("study/captions.txt").read_text()
     methods = study("of-effect --report intercept:matrix")["methods"]
-    assert "not a grain size" in methods and not re.search("Regions|rea fraction", methods)
+    assert "not a grain size" in methods and not re.search("[Rr]egions|rea fraction", methods)
 
 
 def check_weights():

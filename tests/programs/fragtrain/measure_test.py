@@ -155,7 +155,7 @@ def check_study():
         assert "count_background" not in row and "d50_um_background" not in row
     assert {one["verdict"] for one in study["measures"]} == {"untested"}
     assert "saturated objects decide them" in str(study["warnings"]), study["warnings"]
-    assert "another program" in study["methods"] and "ring of 3 pixels" in study["methods"]
+    assert "another program" in study["methods"] and " ring " not in study["methods"]
     both = [
         sorted(rows_of(file), key=lambda row: (row["image"], int(row["object"])))
         for file in ("t.csv", "study/regions.csv")
@@ -175,8 +175,32 @@ def check_study():
     assert "measure these images again" in run("fragtrain study damaged -o study", status=3)
 
 
+def check_paper():
+    """Plot, figure and Methods show what was asked, in the user's words."""
+    mask = discs(1, 120, 120)[1].astype(np.uint16)
+    for condition, level in ("bright", 4000), ("dim", 1000):
+        for specimen in range(3):
+            folder = Path(f"dyed/{condition}/{condition}-{specimen}")
+            folder.mkdir(parents=True)
+            pixels = np.where(mask > 0, level + specimen, 10 + specimen).astype(np.uint16)
+            tifffile.imwrite(folder / "a.tif", pixels)
+            tifffile.imwrite(folder / "a_masks.tif", mask)
+    run(f"fragtrain measure dyed {BESIDE} --contrast stretch --result levels")
+    names = "--object-name nuclei --channel-name ch0=GFP"
+    run(f"fragtrain study levels -o paper --median mean_ch0 --median ratio_ch0 {names}")
+    plot = Path("paper/plot.svg").read_text()
+    assert "GFP intensity" in plot and "Area fraction" not in plot
+    assert "for object." not in Path("paper/captions.txt").read_text()
+    methods = Path("paper/methods.txt").read_text()
+    assert "ring of 3 pixels" in methods and "held-out" not in methods
+    panels = np.array(Image.open("paper/figure.png").convert("L"))[100:900]
+    bright, dim = panels[:, 100:950].max(), panels[:, 1150:2000].max()
+    assert bright > 240 and 50 < dim < 90, (bright, dim)
+
+
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
     check_against_scikit_image()
     check_bad_masks()
     check_study()
+    check_paper()

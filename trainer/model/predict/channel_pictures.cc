@@ -52,7 +52,7 @@ std::string pictures_of_channels(const Picture& picture) {
   if (!picture.pixels->whole) return {};
   FileLevels file = picture.levels();
   const bool is_brightfield = file.recorded() < file.names().size();
-  if (is_brightfield || file.recorded() == 1) return {};
+  if (is_brightfield) return {};
   const std::int64_t width = picture.tiling.width(), height = picture.tiling.height();
   const std::int64_t step = (std::max(width, height) + kLargestEdge - 1) / kLargestEdge;
   std::vector<std::vector<double>> channels(file.recorded());

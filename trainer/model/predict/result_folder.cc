@@ -244,7 +244,7 @@ std::vector<fs::path> write_result_map(ShownImages& listed, const Picture& pictu
   write(".jpg", encode_jpeg(on_screen(seen)));
   write(".table", table.bytes());
   if (objects) write(".objects", objects->bytes());
-  if (objects && table.channels.size() > 1) {
+  if (objects && !table.channels.empty()) {
     if (const std::string all = pictures_of_channels(picture); !all.empty())
       write(".channels", all);
   }
