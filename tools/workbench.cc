@@ -51,9 +51,8 @@ void become_workbench(std::vector<std::string> words) {
 
 void add_workbench(cli::Command& program) {
   auto arguments = std::make_shared<WorkbenchArguments>();
-  cli::Command& command =
-      program.command("workbench", "Look at images, train a classifier and use it, in a browser",
-                      "frag workbench images/");
+  cli::Command& command = program.command(
+      "workbench", "Label, train, measure and compare in a browser", "frag workbench images/");
   command.argument("folder", arguments->folder, "Folder with images");
   command.option("--work", arguments->work, "Folder for models, corrections and results")
       .value_name("DIR")

@@ -30,7 +30,7 @@ constexpr TrainerCommand kTrainerCommands[] = {
     {"measure", "Measure the objects of numbered masks from another program"},
     {"serve", "Keep a model open, and answer the requests of a program on standard input", true},
     {"study", "Compare specimens and conditions, with plots and a report"},
-    {"count", "Correct area fractions by points that you have named, with intervals"},
+    {"count", "Correct area fractions by a point count, with intervals"},
     {"sort", "Offer the images that are worth a label, and propose classes for the others"},
     {"paint", "Show at once which classes your strokes would give to an image"},
     {"report", "Write a run's report as a single HTML page"},

@@ -101,7 +101,7 @@ void describe(cli::Command& command, PredictOptions& options) {
   const cli::Option maps =
       command
           .option("--map", options.map_folder,
-                  "Folder for maps of the classes, and of the evidence for them or with labels")
+                  "Folder for maps of the classes, and for heatmaps or label images")
           .value_name("DIR")
           .affects(Kept::outcomes)
           .keyword("map_folder")

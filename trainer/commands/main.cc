@@ -36,7 +36,7 @@ std::string prepare_learning_program() {
   make_openmp_wait_quietly();
   std::string program = (own_folder() / FRAG_LEARN_PATH).lexically_normal();
   if (std::filesystem::exists(program)) return program;
-  throw Error(Errc::io, "cannot start " + program + "; install fragtrain again, which includes it");
+  throw Error(Errc::io, "cannot start " + program + "; install libfrag again, which includes it");
 }
 
 void add_learning_commands(cli::Command& program, const std::vector<std::string>& arguments) {

@@ -125,8 +125,8 @@ std::vector<Notice> doubts_about(const HiddenGroups& hidden) {
     if (!one.may_be_splits) continue;
     doubts.emplace_back("other_groups",
                         with_count(one) +
-                            " may be the parts of a split, and not specimens; they are tested "
-                            "apart, but one specimen may lie in several",
+                            " may name sets such as train and test rather than specimens; if so, "
+                            "one specimen could be both learned and tested",
                         remedy);
   }
   if (!hidden.finer.empty()) {
@@ -160,7 +160,7 @@ void explain_unstated(SourceGroups& groups) {
   if (!groups.hidden.taken.empty() || groups.hidden.follows_earlier || !groups.overlaps.empty()) {
     groups.origin = evidence_for(groups.hidden);
     groups.advice =
-        (groups.are_unknown ? "the other images count as independent; " + groups.advice + "; "
+        (groups.are_unknown ? "any other image counts as independent; " + groups.advice + "; "
                             : "") +
         "if each image is a specimen of its own, give <group (.*)>"_spelled;
   } else if (std::ranges::any_of(pairs_of(partition_of(groups.given)), is_part_of_file)) {

@@ -88,7 +88,7 @@ function draw_rounds(status) {
     pointRadius: groups.length === 1 ? 3 : 0,
   });
   const counts = groups.map((group) => mean(group.map((round) => round.nodes)));
-  const nodes = level("nodes", counts, colour("--soft"), [1, 3]);
+  const nodes = level("workers", counts, colour("--soft"), [1, 3]);
   const quorum = level("quorum", groups.map(() => status.needed), colour("--ink"), [6, 4]);
   const labels = groups.map(label_of);
   const description = `Results of ${status.history.length} rounds: taken, late and refused. ` +

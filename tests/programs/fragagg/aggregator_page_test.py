@@ -186,7 +186,7 @@ def check_look(tab, rounds, width, scheme):
     bars = tab.value(f"{chart}.labels.length")
     assert bars <= max(3, width / 5), bars
     labels = tab.value(f"{chart}.datasets.map((one) => one.label)")
-    assert labels == ["nodes", "quorum", "taken", "late", "refused"], labels
+    assert labels == ["workers", "quorum", "taken", "late", "refused"], labels
     assert text_of(tab, "workers").startswith("3 gone, 6 training, 3 waiting")
     background = tab.value("getComputedStyle(document.body).backgroundColor")
     assert (background == "rgb(23, 25, 30)") == (scheme == "dark"), background

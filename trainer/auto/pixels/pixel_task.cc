@@ -73,8 +73,7 @@ void ask_about_objects(const std::filesystem::path& images, const LabelRule& rul
   try {
     if (std::ranges::none_of(scan_sources(images, rule).files, objects_touch))
       return tell_note(
-          "the masks number single objects; to count and measure those also where they touch, add "
-          "<per object>"_spelled);
+          "if the masks number single objects, add <per object> to count and measure each"_spelled);
   } catch (const Error& error) {  // an archive, for example, is no longer unpacked; then it asks
     if (error.code() == Errc::interrupted) throw;
   }
