@@ -10,10 +10,11 @@
 namespace frag {
 
 // 503 with the `trouble`, unless that is empty. Otherwise 200, with the object of `warnings`.
-inline http::Response health_answer(const std::string& trouble, const Json& warnings) {
+inline http::Response health_answer(const char* version, const std::string& trouble,
+                                    const Json& warnings) {
   if (!trouble.empty()) return http::Response::problem(503, trouble);
   return http::Response::json({{"status", warnings.empty() ? "ok" : "degraded"},
-                               {"version", FRAG_VERSION},
+                               {"version", version},
                                {"warnings", warnings}});
 }
 

@@ -31,7 +31,7 @@ Json warnings_of(const Vitals& vitals) {
 }  // namespace
 
 http::Response health_of(const Vitals& vitals) {
-  return health_answer(vitals.trouble, warnings_of(vitals));
+  return health_answer(FRAG_VERSION, vitals.trouble, warnings_of(vitals));
 }
 
 void append_vitals(http::MetricsText& out, const Vitals& vitals) {

@@ -162,7 +162,7 @@ void convert_earlier_tables(Project& project) try {
   tell_note(std::string("the tables of this project were not converted to UTF-8: ") + error.what());
 }
 
-std::string result_for_page(std::string json) {
+std::string result_for_page(const std::string& json) {
   Json record = parse_json(json, "a result");
   if (record.contains("measures") && !record.contains("leading")) complete_study(record);
   name_controls_in(record);

@@ -24,7 +24,7 @@ std::string own_name_of_table(const std::string& name);
 
 // The JSON of a prediction or a study, whose messages name controls instead of options. A study
 // has all that the page needs of it.
-std::string result_for_page(std::string json);
+std::string result_for_page(const std::string& json);
 
 // The record of a training, whose texts name controls instead of options. It has the kind and the
 // place of each notice to which the page reacts. Up to 0.6.0, a record lacked those places, and up

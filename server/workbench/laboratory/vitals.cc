@@ -48,7 +48,7 @@ Json Vitals::warnings() const {
 }
 
 http::Response Vitals::health() const {
-  return health_answer(trouble(), warnings());
+  return health_answer(FRAG_VERSION, trouble(), warnings());
 }
 
 http::Response Vitals::metrics() const {
