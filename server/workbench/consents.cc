@@ -63,7 +63,8 @@ std::filesystem::path Consents::invitation_file() const {
   if (is_shared_)
     throw http::HttpError(409, "the grid is off for this project; turn it on under Project");
   throw http::HttpError(409,
-                        "the grid needs your invitation; choose it under Model, and train again");
+                        "training on other computers needs your invitation file; choose it under "
+                        "Model, and train again");
 }
 
 }  // namespace frag::workbench

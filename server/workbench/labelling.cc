@@ -176,7 +176,8 @@ Json Labelling::change_class(const Json& asked) {
   const auto lock = project_.lock();
   if (own == kOwnPixels && project_.settings().per == "object" && is_background(from) &&
       !is_background(to))
-    throw http::HttpError(409, "objects are found against this class, so it keeps its name");
+    throw http::HttpError(409,
+                          "counting needs a class named background, so this one cannot be renamed");
   if (from.empty()) {
     ClassTable(project_).add(own, checked_class(to));
   } else if (to.empty()) {

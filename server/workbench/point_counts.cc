@@ -18,7 +18,7 @@ namespace frag::workbench {
 std::filesystem::path file_of_points(const Project& project, int result) {
   std::filesystem::path file = project.work() / result_folder(project, result) / kPointTable;
   if (std::filesystem::exists(file)) return file;
-  throw http::HttpError(404, "only a classifier of pixels draws points; paint one under Paint");
+  throw http::HttpError(404, "a point count needs a model that maps areas; train one under Paint");
 }
 
 Json list_points(Project& project, const std::filesystem::path& file) {

@@ -350,7 +350,7 @@ void add_shared_routes(http::Router& router, Project& project, Tasks& tasks, Lab
     NamedFiles named;
     named.files = json_get_or(asked, "files", named.files, "the request");
     named.uploads = json_get_or(asked, "uploads", named.uploads, "the request");
-    if (named.empty()) throw http::HttpError(400, "name the files that shall leave");
+    if (named.empty()) throw http::HttpError(400, "choose the files to remove from the project");
     return named;
   };
   add("GET", "/v1/files", [&](Asked) {

@@ -223,9 +223,10 @@ void review_predictions(Project& project, int result, const Json& reviews,
                         const std::string& person) {
   const auto lock = project.lock();
   if (!can_review(project, result))
-    throw http::HttpError(409,
-                          "a training would read these files otherwise; to review them, classify "
-                          "them without regions, tiles and options of reading");
+    throw http::HttpError(
+        409,
+        "these images were classified with settings that a training does not use; to review them, "
+        "classify them again without regions, tiles or changed channels and contrast");
   const std::string place = place_of_result(project, result);
   const Json done = describe_result(project, result);
   const Json found = read_json(project.work() / result_folder(project, result) / "classes.json");

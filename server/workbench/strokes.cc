@@ -149,9 +149,10 @@ void add_measured_image(Project& project, const std::string& image) {
     if (const GroupRule rule(project.settings().recipe().group); rule.is_given())
       rule.group_of(below_root(kMeasuredImages, image));
   } catch (const Error&) {
-    throw http::HttpError(409,
-                          "the name of this image tells no specimen; choose another answer under "
-                          "Specimens, or rename the file");
+    throw http::HttpError(
+        409,
+        "the specimen cannot be read from the name of this image; choose another answer under "
+        "Specimens, or rename the file");
   }
   project.claim();
   NamedRows table = read_stroke_table(project);

@@ -32,7 +32,9 @@ Chunk chunk_in(const http::Request& request) {
   Chunk chunk{length, bytes_in(request, "offset"), bytes_in(request, "size"),
               text_in(request, "digest")};
   if (chunk.digest.empty() || chunk.offset + chunk.length > chunk.size)
-    throw http::HttpError(400, "a chunk needs the digest of its file, and must end within it");
+    throw http::HttpError(
+        400,
+        "a part of an upload needs the file's checksum, and must not reach beyond the file's end");
   return chunk;
 }
 

@@ -99,7 +99,8 @@ http::Response maps_of(const Project& project, const http::Request& request, boo
     return (name.ends_with(".labels.png") || name.ends_with(".labels.ome.tif") ||
             name.ends_with(".objects.tif")) != are_labels;
   });
-  if (files.empty()) throw http::HttpError(404, "this kind of model draws no such images");
+  if (files.empty())
+    throw http::HttpError(404, "this kind of model does not make the images that you asked for");
   const fs::path key = project.work() / result_folder(project, result) / kLabelValues;
   if (are_labels && fs::exists(key)) files.push_back(key);
   return zip_of(std::move(files));
@@ -164,7 +165,7 @@ http::Response work_file(const Project& project, const std::string& name) {
     throw http::HttpError(404, "this is not a file of a model or a result");
   std::string bytes = read_file(path);
   if (name.ends_with("/classes.json") || name.ends_with("/study.json"))
-    bytes = result_for_page(std::move(bytes));
+    bytes = result_for_page(bytes);
   return without_scripts(http::Response::text(std::move(bytes), type->second));
 }
 

@@ -95,7 +95,7 @@ Response Workbench::handle(Request& request) {
     const bool has_key = !project_.is_shared() && (request.path.starts_with("/results/") ||
                                                    request.path.starts_with("/files/"));
     if (has_key && sha256_hex(split_text(request.path, '/')[2]) != sha256_hex(results_key_))
-      throw HttpError(404, "open this from the workbench's page");
+      throw HttpError(404, "this link has expired; open the workbench, and choose the file there");
     if (!has_key && sha256_hex(request.bearer_token()) != token_digest_)
       throw HttpError(401, "open the address that frag workbench printed");
     if (request.method == "POST") http::require_json_type(request);

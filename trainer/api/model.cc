@@ -65,7 +65,7 @@ void write_figures(const trainer::Report& facts, const fs::path& folder, ModelRe
   if (facts.verdict != nullptr) figures = draw_figures(*facts.verdict, facts.trial);
   if (figures.empty())
     return tell_note(
-        "there are no figures; they need a dataset with three specimens in each class");
+        "no plots were written; they need a dataset with three specimens in each class");
   std::set<std::string> written;
   for (const trainer::Figure& figure : figures) {
     write_output(folder / figure.name, figure.file());

@@ -320,11 +320,11 @@ void ImagePrediction::add(ImageOutcome outcome) {
 void ImagePrediction::remark_on_model() const {
   if (!card().levels && card().decoder >= Decoder::v3)
     tell_note(
-        "these weights do not describe their training images, so none is marked as unfamiliar");
+        "this model has no record of what its training images looked like, so it cannot mark new "
+        "ones as unfamiliar");
   if (wants_shares() && fails_at_shares()) {
     tell_warning(
-        "no area fractions are given, because in its test this model's fragments did not measure "
-        "those of the masks; train with <auto.per pixel>"_spelled);
+        "no area fractions are given, because in this model's test they did not agree with the masks; train with <auto.per pixel>"_spelled);
   }
 }
 

@@ -114,7 +114,7 @@ std::string confusions_part(const Trial& trial, const Verdict& verdict,
   for (auto& [classes, items] : by_pair) pairs.push_back(std::move(items));
   std::ranges::stable_sort(pairs, std::greater{}, [](const auto& items) { return items.size(); });
   std::string html =
-      "<h2>Confusions</h2>\n<p class=\"soft\">The most frequent mistakes, with "
+      "<h2>Confused classes</h2>\n<p class=\"soft\">The most frequent mistakes, with "
       "examples. Choose an image to enlarge it.</p>\n<div class=\"confusions\">";
   pairs.resize(std::min(pairs.size(), kShownConfusions));
   for (const std::vector<std::size_t>& items : pairs) {

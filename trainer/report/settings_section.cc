@@ -60,7 +60,7 @@ std::string settings_section(const Report& report) {
       row.push_back(html_text(json_get<std::string>(choice, key, "a choice")));
   }
   if (!choices.empty()) {
-    html = "<h2>Choices</h2>\n<div class=\"choices\">" +
+    html = "<h2>Choices that libfrag made</h2>\n<div class=\"choices\">" +
            html_table("How the model was made", {"Topic", "Chosen", "Reason"}, choices) +
            "</div>\n";
   }

@@ -393,8 +393,8 @@ Study design_study(StudyOptions options) {
   study.comparisons = comparisons_of(study);
   if (study.comparisons.empty() && study.conditions.size() > 1)
     tell_warning(
-        "nothing is compared, since all conditions differ in both factors; make one factor of "
-        "them");
+        "nothing is compared, since any two conditions differ in both factors; combine the two "
+        "into one column");
   check_specimens(study);
   check_pairs(study);
   find_mixed_specimens(study);

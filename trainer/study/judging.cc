@@ -239,8 +239,8 @@ void warn_of_measures(const Study& study) {
        {"take the images with a shorter exposure, or compare the share above a threshold"}});
   warnings.tell([](const StudyMeasure& one) { return one.is_of_regions() && one.lacking > 0; },
                 {"missing_specimens",
-                 "in some specimens, the class is continuous or has no whole region, so these "
-                 "means are those of the others"});
+                 "in some specimens, the class forms no separate region within the image, so these "
+                 "means leave out those specimens"});
   warnings.tell(
       [&](const StudyMeasure& one) {
         return study.mixes_fields && one.key == ObjectQuestion().key();

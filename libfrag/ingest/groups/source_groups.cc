@@ -170,7 +170,7 @@ void explain_unstated(SourceGroups& groups) {
     groups.origin = groups.copies.empty() ? "each image counts as independent"
                                           : "apart from copies, each image counts as independent";
     if (groups.sought == Sought::overlaps)
-      groups.origin += ", since no folder, name or column sorts them by likeness";
+      groups.origin += ", since no folder, name or column reveals specimens";
   }
 }
 

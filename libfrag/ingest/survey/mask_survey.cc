@@ -405,7 +405,7 @@ class MaskSurveyor {
     const Proposal proposal{"blank", mask_value_text(ground),
                             format_count(blank) + " of " +
                                 count_of(census_.pages.size(), slices > 0 ? "slice" : "mask") +
-                                (blank == 1 ? " has" : " have") + " nothing but " +
+                                (blank == 1 ? " has" : " have") + " only the value " +
                                 mask_value_text(ground)};
     if (3 * blank_slices > slices && 2 * slices > census_.pages.size()) {
       found_.proposals.push_back(proposal);

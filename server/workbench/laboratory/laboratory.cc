@@ -258,7 +258,7 @@ void Laboratory::change_sharing(const Visit& visit) {
   const bool has_grid = asked.contains("grid"),
              agrees = json_get_or(asked, "grid", false, "sharing");
   if (agrees && premises_.grid.address().empty())
-    throw HttpError(409, "the operator offers no grid");
+    throw HttpError(409, "this server is not connected to other computers for training");
   if (has_grid && !agrees) visit.project->leave_grid();
   visit.project->change([&](ProjectRecord& record) {
     if (asked.contains("name")) record.name = name_of_project(asked);

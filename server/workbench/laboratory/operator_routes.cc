@@ -71,7 +71,8 @@ void add_operator_routes(http::Router& router, const std::string& token, const P
     router.add("POST", "/operator/" + name,
                [answer, digest = sha256_hex(token)](http::Request& request) {
                  if (sha256_hex(request.bearer_token()) != digest)
-                   throw http::HttpError(401, "only the operator's commands may ask for this");
+                   throw http::HttpError(
+                       401, "only the server's administrator may do this, with frag laboratory");
                  return http::Response::json(answer(json_in(request)));
                });
   };

@@ -57,7 +57,9 @@ void require_safe_place(const LaboratoryOptions& options) {
   if (is_foreign_folder(state, kLaboratoryFile))
     throw Error(Errc::usage, state.string() + " has other files; give --state a new folder");
   if (::geteuid() == 0)
-    tell_warning("people's files are decoded as root; better run this as a user of its own");
+    tell_warning(
+        "uploaded files would be opened as root, which is unsafe; run this server under an account "
+        "of its own");
 }
 
 // Where projects can do less than the commands, or more than their confinement promises.
@@ -70,7 +72,7 @@ void tell_of_confinement(const LaboratoryOptions& options) {
         std::string(::geteuid() == 0 ? ", and take over this machine" : ""));
     if (has_nvidia && !fs::exists("/dev/nvidia-uvm"))
       tell_warning(
-          "CUDA needs /dev/nvidia-uvm, which projects cannot make; run nvidia-modprobe -u -c 0 "
+          "CUDA needs /dev/nvidia-uvm, which is missing; run nvidia-modprobe -u -c 0 "
           "before the server starts");
   } else if (has_nvidia && options.device != "cpu") {
     tell_warning(
@@ -211,7 +213,8 @@ void serve_laboratory(LaboratoryOptions options) {
   // All state is in files, so the server need not wait for a project that even a kill does not end.
   std::thread([] {
     std::this_thread::sleep_for(3 * kPatience);
-    tell_warning("a project still waits for a share that hangs, and ends when that answers");
+    tell_warning(
+        "a project's process is stuck on a network drive, and will exit when that drive responds");
     std::_Exit(0);
   }).detach();
   laboratory.end_projects();

@@ -81,7 +81,7 @@ def check_equal_to_pooled(classes):
 
     program("frag", "synth", "new", "--size", "160x128", "--per-class", 10, "--seed", 9)
     found = json.loads(program("fragtrain", "predict", "secure", "new", "--json"))
-    assert any("none is marked as unfamiliar" in note for note in found["notes"]), found
+    assert any("cannot mark new ones as unfamiliar" in note for note in found["notes"]), found
     images = found["images"]
     assert sum(one["image"].startswith(one["class"] + "/") for one in images) >= 22, images
     program("fragtrain", "export", "secure", "--to", "onnx", "-o", "joint.onnx")

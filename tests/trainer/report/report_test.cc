@@ -34,8 +34,9 @@ TEST_CASE("a report escapes texts and asks for few images, each once") {
   CHECK(asked.size() <= kMostReportImages);
   CHECK_THAT(html, !Contains("<script>"));
   std::size_t at = 0;
-  for (const char* part : {"Expect a balanced accuracy", "<svg class=\"chart\"", "Warnings</h2>",
-                           "Classes</h2>", "Confusions</h2>", "labels</h2>", "Choices</h2>"}) {
+  for (const char* part :
+       {"Expect a balanced accuracy", "<svg class=\"chart\"", "Warnings</h2>", "Classes</h2>",
+        "Confused classes</h2>", "labels</h2>", "Choices that libfrag made</h2>"}) {
     at = html.find(part, at);
     CHECK(at != std::string::npos);
   }
@@ -47,5 +48,6 @@ TEST_CASE("a report shows the classes if the accuracy is unknown") {
   const Verdict verdict = judge(trial);
   const std::string html = write_report(
       {"m", card, {}, &verdict, {}, &trial, [](std::size_t) { return Image(4, 4, 3); }});
-  CHECK_THAT(html, Contains("cannot be estimated") && Contains("<img") && !Contains("Confusions"));
+  CHECK_THAT(html,
+             Contains("cannot be estimated") && Contains("<img") && !Contains("Confused classes"));
 }

@@ -115,7 +115,9 @@ OpenKeys::OpenKeys(Json& keys) : keys_(keys) {
                 "the time of a TorchScript module cannot be planned; state its rounds or epochs "
                 "instead of minutes");
   if (minutes_ && has_rounds && has_count)
-    tell_warning("minutes has no effect, because the count and the rounds or epochs are stated");
+    tell_warning(
+        "minutes has no effect, because the job already fixes the amount of training with count "
+        "and with rounds or epochs");
   if (!keys.contains("from")) {
     plans_network_ = model.empty() && !keys.contains("input") && !has_rate;
   } else if (plans_length_ || !has_rate) {

@@ -40,10 +40,10 @@ bool warn_of_splits(const SourceTable& sources, const std::vector<SourcePair>& p
 Choice choice_of_copies(const SourceTable& sources, const SourceGroups& groups) {
   std::string compared =
       groups.sought == Sought::overlaps
-          ? "the audit also looks for mirrored, resized, rotated and overlapping ones"
+          ? "the search also covers mirrored, resized, rotated and overlapping ones"
       : groups.sought == Sought::turned_copies
-          ? "the audit also looks for mirrored, resized and rotated ones"
-          : "the audit also looks for mirrored and resized ones, and quarter turns";
+          ? "the search also covers mirrored, resized and rotated ones"
+          : "the search also covers mirrored and resized ones, and quarter turns";
   if (sources.size() > kMostCompared) compared = "only equal pixels count";
   std::vector<SourcePair> pairs = groups.copies;
   pairs.insert(pairs.end(), groups.overlaps.begin(), groups.overlaps.end());

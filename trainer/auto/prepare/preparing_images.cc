@@ -142,8 +142,8 @@ SettledRecipe recipe_for_pixels(const DataRequest& request, const AskedRecipe& c
                           });
   if (stated != recipe && (states_tiles || stated.leaves_out()))
     tell_note(
-        "pixels need no tile, overlap, angles, fit, anchor, min_share, min_detail or "
-        "min_foreground; they are not used");
+        "a classifier of pixels ignores the settings tile, overlap, angles, fit, anchor, "
+        "min_share, min_detail and min_foreground");
   return {recipe, "each pixel has its own class"};
 }
 

@@ -279,8 +279,7 @@ void TuningStage::compare() {
   // A tuned network recognises specimens at least as well as the heads do, so their caution stays.
   if (!learned.without_similar.empty())
     tell_note(
-        "the figure with similar images held out is that of the frozen encoder; tuning is not "
-        "repeated for it");
+        "the accuracy with similar images held out was measured before the encoder was fine-tuned");
   learned.seconds_per_image =
       learned.seconds_per_image.value_or(0) + seconds_of(scale, costs_of(network));
   add_scale(learned.classifier, std::move(network), scale, joining, answers.rarities);
