@@ -172,7 +172,7 @@ void describe(cli::Command& command, PredictOptions& options) {
       .one_value_each()
       .affects(Kept::outcomes)
       .for_page()
-      .label("Classes in the area fractions");
+      .label("Classes that make up the total area");
   command.flag("--as-cut", options.as_cut,
                "Classify the fragments of datasets as they are, even if training cut differently");
   add_views(command, options.views);

@@ -120,7 +120,7 @@ void describe(cli::Command& command, StudyOptions& options) {
       .one_value_each()
       .default_text("as in predict")
       .for_page()
-      .label("Classes to include");
+      .label("Classes that make up the total");
   command
       .option("--min-diameter", options.min_diameter,
               "Least equivalent diameter of a region, in micrometres, or in pixels if their size "

@@ -24,8 +24,8 @@ void Consents::check_module(const std::filesystem::path& folder, bool trusts) {
   if (!std::filesystem::exists(folder / kModuleFile)) return;
   if (is_shared_)
     throw http::HttpError(403,
-                          "this model holds a TorchScript module. That is a program, and a "
-                          "laboratory's workbench runs none");
+                          "this model holds a TorchScript module. That is a program, and a shared "
+                          "workbench runs no programs of its users");
   const FileReader module(folder / kModuleFile);
   const std::string digest = sha256_of(module, 0, module.size());
   const std::lock_guard lock(mutex_);

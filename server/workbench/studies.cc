@@ -89,7 +89,9 @@ fs::path points_of_study(const Project& project, int study) {
   const fs::path folder = study_folder(project, study);
   fs::path table = folder / kOutputOfStudy / kPointTable;
   if (fs::exists(folder / kDone) && fs::exists(table)) return table;
-  throw http::HttpError(409, "this study has changed, or has no points; press Count points again");
+  throw http::HttpError(409,
+                        "these points no longer match the study; press Count points again, which "
+                        "keeps the points that you have named");
 }
 
 void forget_images_of_points(const fs::path& file, int result) {

@@ -140,8 +140,8 @@ void ObjectOutput::finish() {
   for (const TableOfImage& one : tables_) columns.add(table_of(one));
   if (columns.mixes_bits())
     tell_warning({"mixed_bits",
-                  "some images have 8 bits and others 16 or 32, so only the ratios of their levels "
-                  "can be compared"});
+                  "some images have 8 bits and others 16 or 32, so their intensities cannot be "
+                  "compared; compare each object's ratio to its surroundings instead"});
   std::vector<std::string> cells{"image", "group", "object", "class"};
   cells.insert(cells.end(), columns.titles().begin(), columns.titles().end());
   file_->write(csv_line(cells));

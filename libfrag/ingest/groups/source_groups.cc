@@ -114,7 +114,7 @@ std::string evidence_for(const HiddenGroups& hidden) {
     correlations.push_back(format_fixed(one.correlation, 2));
   }
   return "from " + join(origins, ", and ") +
-         ": their images are more similar than others of their class (correlation " +
+         ": the images of each look more alike than the others of their class (correlation " +
          join(correlations, " and ") + ")";
 }
 
