@@ -324,7 +324,8 @@ void ImagePrediction::remark_on_model() const {
         "ones as unfamiliar");
   if (wants_shares() && fails_at_shares()) {
     tell_warning(
-        "no area fractions are given, because in this model's test they did not agree with the masks; train with <auto.per pixel>"_spelled);
+        "no area fractions are given, because in this model's test they did not agree with the "
+        "masks; train with <auto.per pixel>"_spelled);
   }
 }
 

@@ -172,7 +172,8 @@ class TaskOfImages final : public LearningTask {
     const bool upright = catalog_.angles() == std::vector{Angle()};
     if (data_.stated_angles && !upright && unit_ != Unit::fragment) {
       tell_note(
-          "this training rotates images only by quarter turns; other <angles> change only the stored dataset"_spelled);
+          "this training rotates images only by quarter turns; other <angles> change only the "
+          "stored dataset"_spelled);
     }
     return {data_.stated_tile ? catalog_.recipe().tile : 0, data_.stated_angles && upright,
             request_.encoder.input.has_value()};

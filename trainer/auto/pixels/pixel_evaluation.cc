@@ -33,7 +33,8 @@ std::vector<KeyText> keys_of_labels(const LabelRule& trained, const std::filesys
   }
   if (!trained.table.empty() && stated("table") == keys.end() && stated("region") == keys.end())
     tell_note(
-        "the model was trained from a table of images; if the test images are labelled only in certain regions, give those with <region> or <table>"_spelled);
+        "the model was trained from a table of images; if the test images are labelled only in "
+        "certain regions, give those with <region> or <table>"_spelled);
   by_default("region", trained.region);
   by_default("objects", trained.objects ? "true" : "");
   if (stated("values") == keys.end()) by_default("labels", trained.annotations);
