@@ -23,7 +23,6 @@ RUNS = [
         {"from": "encoder"},
         {
             "minutes": "0.01",
-            "per": "fragment",
             "groups": "groups.csv",
             "history": "history.csv",
             "independent": None,
@@ -61,7 +60,6 @@ RUNS = [
             "pixel_size": "0.5",
             "table": "labels.csv",
             "bits": "16",
-            "channel_files": "none",
         },
     ),
     (
@@ -73,7 +71,7 @@ RUNS = [
     ("gels", "out/survey.png", {"from": "encoder", "fit": "whole"}, {"resize": "64x64"}),
     (
         "steel/images",
-        "out/training/progress/*",
+        "out/auto-training/progress/*",
         MASKS | {"per": "object", "from_scratch": None, "minutes": "0.01"},
         {
             "values": "ferrite=255,austenite=0",
@@ -88,7 +86,7 @@ RUNS = [
         "steel/images",
         "out/survey.png",
         MASKS | {"per": "pixel", "values": "ferrite=0,austenite=255", "from": "encoder"},
-        {"rest": "ferrite", "expression": r"(?P<split>train)?"},
+        {"per": "fragment", "rest": "ferrite", "expression": r"(?P<split>train)?"},
     ),
 ]
 # These name no setting of the model, or choose who computes and what is printed.
@@ -96,7 +94,7 @@ NOT_TRIED = {"output", "title", "force", "write_table", "invitation", "workers_o
 NOT_TRIED |= {"skip_bad", "verbose", "json", "threads", "device", "ca_file", "cert", "key"}
 NOT_TRIED |= {"mirror_tokens", "limit_rate"}
 # These need a transformer, a pyramid, 16 bits or many channels, or exclude --from.
-NOT_TRIED |= {"pooling", "level", "range", "dyes", "from_scratch"}
+NOT_TRIED |= {"pooling", "level", "range", "dyes", "channel_files", "from_scratch"}
 
 
 def command(images, options):
