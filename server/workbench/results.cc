@@ -184,7 +184,8 @@ Task task_to_resume(Project& project, const Json& asked) {
   Task task{json_get<std::string>(asked, "do", "task"), json_get<int>(asked, "resume", "task")};
   const fs::path folder = project.work() / folder_of_task(task);
   if (!fs::exists(folder / kAsked) || fs::exists(folder / kDone))
-    throw http::HttpError(404, "nothing of this task is left to resume; choose the images again");
+    throw http::HttpError(
+        404, "this task has kept no work to resume; choose the images and start it again");
   command_to_apply(project, read_json(folder / kAsked), task,
                    json_get_or(asked, "trust", false, "task"));  // checks it
   return task;

@@ -162,7 +162,7 @@ http::Response work_file(const Project& project, const std::string& name) {
                           top == "studies" || name == "sorted.csv" || name == "corrections.csv" ||
                           name == "strokes.csv" || name == kReviewTable || name == kProposals;
   if (type == kTypes.end() || !is_offered)
-    throw http::HttpError(404, "this is not a file of a model or a result");
+    throw http::HttpError(404, "no model or result has a file of that name");
   std::string bytes = read_file(path);
   if (name.ends_with("/classes.json") || name.ends_with("/study.json"))
     bytes = result_for_page(bytes);

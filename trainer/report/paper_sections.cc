@@ -50,8 +50,8 @@ std::string what_figures_lack(const Report& report) {
 std::string paper_sections(const Report& report) {
   if (!report.verdict->accuracy) return "";
   std::string html = "<h2>Sensitivity and specificity</h2>\n" + rates_table(*report.verdict) +
-                     "<h2>Figures for a paper</h2>\n<p class=\"soft\">" +
-                     what_figures_lack(report) + "</p>\n<div class=\"drawn\">\n";
+                     "<h2>Plots for a paper</h2>\n<p class=\"soft\">" + what_figures_lack(report) +
+                     "</p>\n<div class=\"drawn\">\n";
   for (const Figure& figure : draw_figures(*report.verdict, report.trial)) {
     html += "<figure>" + figure.svg + "<figcaption>" + html_text(figure.caption) +
             " <a download=\"" + figure.name + "\" href=\"data:image/svg+xml;base64," +
