@@ -58,6 +58,10 @@ def distance(now, then, limit, place):
     elif isinstance(then, float):
         assert now is not None and abs(now - then) <= limit, (place, now, then)
         return abs(now - then)
+    elif now is None and place.endswith("/check"):
+        # A model whose test was too small marked every answer up to 0.7.0, and now marks none.
+        assert then is not False, place
+        return 0
     else:
         assert now == then, (place, now, then)
         return 0

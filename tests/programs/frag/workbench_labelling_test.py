@@ -331,7 +331,7 @@ def check_new_files(page, bench):
     page.click("#new-pixel-size")
     page.enter("2")
     page.click("#again")
-    page.wait_for("#found-notes", "empty the scale")
+    page.wait_for("#found-warnings", "empty the scale")
     page.open_image("#answers .thumbnail")
     page.click("#paint-on")
     page.wait_for("#slide[data-loaded^='measured']")

@@ -113,7 +113,8 @@ def check_without_train(folder):
     words = [folder / "images", folder / "unseen.frag", "--tile", 64, "--split", "test"]
     program("frag", "cut", *words)
     assert json.loads(evaluate(folder, "--json", dataset="unseen.frag"))["baseline"] is None
-    assert "no baseline of mean and variance" in evaluate(folder, dataset="unseen.frag")
+    said = evaluate(folder, "--verbose", dataset="unseen.frag")
+    assert "no baseline of mean and variance" in said
 
 
 def check_unwritable(folder):

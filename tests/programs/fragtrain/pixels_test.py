@@ -206,7 +206,7 @@ def check_strokes():
     assert "with filters and patches" in str(record["choices"])
     assert "without a class" not in str(record["notes"]), "strokes leave most pixels open"
     said = json.loads(program("fragtrain", "predict", "sparse", "set/test/images", "--json"))
-    assert "untested" in said["warnings"][0]
+    assert str(said["notes"]).count("untested") == 1 and not said["warnings"], said
     chosen = {one["topic"]: one["chosen"] for one in record["choices"]}
     assert chosen["smoothing"] == "0.0 px", "the preview is not smoothed either"
 
