@@ -56,6 +56,12 @@ def evaluate(page):
     page.wait_for(EVALUATED)
 
 
+def tick(page, selector):
+    """Without the mouse, since the previous change may still redraw the box, or move it."""
+    page.place(selector)
+    page.tab.value(f"document.querySelector({json.dumps(selector)}).click()")
+
+
 def join_deliveries(page, work):
     """The first result is made to look like one of 0.5.0."""
     page.begin("measure")
@@ -134,16 +140,17 @@ def prepare_the_paper(page, work):
             {{value: {json.dumps(name)}}}).dispatchEvent(new Event("change"))""")
     page.click("[data-raise='Factor 1:cast']")
     page.wait_for("[data-raise='Factor 1:cast']:disabled")
-    page.click("#study-reported [value='share:dark']")
+    tick(page, "#study-reported [value='share:dark']")
     page.choose("#study-axis", "On a linear")
-    page.click("[data-study=show_images]")
-    page.click("[aria-label='Use the specimen s2']")
+    tick(page, "[data-study=show_images]")
+    tick(page, "[aria-label='Use the specimen s2']")
     evaluate(page)
     page.screenshots("study-paper")
     found = json.loads((work / "studies/1/study/study.json").read_text())
     names = [f"{heat}/{dose}" for heat in ("cast", MARKUP) for dose in ("0", "5 uM")]
     assert page.each("#study-classes td:first-child")[:4] == names
-    assert page.each("#study-classes h3") == ["dark"] and "s2 (cast/0)" in found["methods"]
+    assert page.each("#study-classes h3") == ["dark"], page.each("#study-classes h3")
+    assert "s2 (cast/0)" in found["methods"], found["methods"]
     assert found["differences"][4]["test"] == "mixed"
     assert "Dose (uM)" in page.download("#study-plot-svg").read_text()
     assert "faint points" in page.text("#study-caption")

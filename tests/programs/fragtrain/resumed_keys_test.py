@@ -68,7 +68,7 @@ RUNS = [
 # The first names where the work is kept, and the second needs a dataset. The others choose who
 # computes, or what is printed; predict_parts_test.py compares parts and grids.
 NOT_TRIED = {"output", "split", "part", "invitation", "workers_only", "threads", "device"}
-NOT_TRIED |= {"skip_bad", "json", "force"}
+NOT_TRIED |= {"skip_bad", "json", "verbose", "force"}
 
 
 def command(model, options):
