@@ -295,7 +295,8 @@ class PixelPrediction final : public PredictRun {
       found.push_back(
           {"its labels show the scaled image; <geojson> is in pixels of the file"_spelled});
     if (!written.labels.empty() && !classifier_.writes_masks() && !objects_.separated())
-      found.push_back({"its labels count these classes from 0: " + join(classes(), ", ")});
+      found.push_back({{"label_values", "in its label image, the values from 0 stand for " +
+                                            join(classes(), ", ")}});
     if (!written.outlines.empty() && !objects_.separated() &&
         picture.tiling.width() * picture.tiling.height() > kMostOutlinedPixels)
       found.push_back(
@@ -323,7 +324,8 @@ class PixelPrediction final : public PredictRun {
   void remark_on_model() {
     if (!classifier_.familiarity)
       tell_remark(
-          {"this model does not describe its training images, so none is marked as unfamiliar"});
+          {"this model has no record of what its training images looked like, so it cannot mark "
+           "new ones as unfamiliar"});
     const Json& json = classifier_.card.verdict;
     if (objects_.separated().by == Separated::By::shape)
       tell_remark(

@@ -258,7 +258,11 @@ void warn_of_measures(const Study& study) {
                  "measurements depend much on such weights",
                  {"if the fields were centred on their objects, use <unweighted>"_spelled}});
   const bool can_count = study.has_maps() && !study.model().separated;
-  warnings.tell(graded("off"),
+  // A column of the objects only has the verdict of their D50.
+  const auto was_off = [](const StudyMeasure& one) {
+    return one.verdict == "off" && !(one.question && one.question->has_column());
+  };
+  warnings.tell(was_off,
                 {"weak_measures",
                  "these measurements were off by more than 10 % in the model's test",
                  {can_count ? "label more images and train again, or correct area fractions by a "
@@ -266,7 +270,8 @@ void warn_of_measures(const Study& study) {
                             : "label more images, and train again"}});
   warnings.tell(
       [](const StudyMeasure& one) {
-        return one.has_doubt || (one.verdict == "doubtful" && !one.is_only_unproven);
+        return one.has_doubt || one.verdict == "off" ||
+               (one.verdict == "doubtful" && !one.is_only_unproven);
       },
       {"weak_measures",
        "these measurements are doubtful",

@@ -257,9 +257,9 @@ function show_notes({ hidden, regions }, record) {
   const passed = hidden ? [`${count_of(hidden, "hidden file")} passed over`] : [];
   const others = found.left_out.length - left_out.length;
   if (others) passed.push(`${count_of(others, "image")} without a region left out`);
-  // The page has a button for the first, and knows the masks.
+  // The page has a button for points, exports label images with their key, and knows the masks.
   const is_needless = ({ kind }) =>
-    kind === "drawn_points" || (kind === "ignored_masks" && has_marks());
+    ["drawn_points", "label_values"].includes(kind) || (kind === "ignored_masks" && has_marks());
   const plain = (texts) => texts.filter((text) => !is_needless(text)).map(with_remedy);
   $("found-warnings").replaceChildren(
     ...[...lacking, ...plain(warnings)].map((parts) => make("li", { class: "bad" }, ...parts)),
