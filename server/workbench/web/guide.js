@@ -86,7 +86,9 @@ function lack_of_strokes() {
   const open = () => $("paint-sheet").querySelector(".thumbnail")?.click();
   const first =
     place.task === "count" ? "a few objects and some background" : "strokes of two classes or more";
-  if (place.task === "count" && classes.length && !classes.some(is_background))
+  // If "object" is the only class, the view is about to add the background itself.
+  const has_own_names = classes.some((name) => name !== "object");
+  if (place.task === "count" && has_own_names && !classes.some(is_background))
     return {
       text: "Objects are found against a class that is named background.",
       action: [

@@ -98,8 +98,10 @@ function show() {
 function add_usual_classes() {
   if (place.task !== "count" || !is_shown("paint") || !own.paint) return;
   suit_settings(place.task);
-  if (own.paint.classes.length) return;
-  for (const to of ["object", "background"]) change_own("v1/classes", { of: "pixels", to });
+  const { classes } = own.paint;
+  if (classes.some((name) => name !== "object")) return;
+  for (const to of ["object", "background"].slice(classes.length))
+    change_own("v1/classes", { of: "pixels", to });
 }
 
 export function start_paint_view() {
