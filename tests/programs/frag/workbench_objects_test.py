@@ -68,6 +68,8 @@ def write_plate():
 
 
 def check_outlines(page):
+    page.wait_for("#answers thead", "Positive")  # the new threshold redraws the table
+    page.wait_for_images()
     assert page.each("#answers tbody th")[0] == "p_D01_DAPI.tif"  # the most doubtful
     page.open_image("#answers tr:nth-child(2) .thumbnail")
     page.wait_for("#marks-legend", "positive")
