@@ -34,7 +34,7 @@ Chunk chunk_in(const http::Request& request) {
   if (chunk.digest.empty() || chunk.offset + chunk.length > chunk.size)
     throw http::HttpError(
         400,
-        "a part of an upload needs the file's checksum, and must not reach beyond the file's end");
+        "a part of an upload needs the file's digest, and must not reach beyond the file's end");
   return chunk;
 }
 

@@ -99,7 +99,9 @@ function show_settings() {
     : "";
   $("encoder").value = encoder;
   $("encoder-choice").hidden = from_scratch || project.shared || per === "object";
-  const has_encoder = project.models.some((one) => one.settings && !one.settings.from_scratch);
+  const has_encoder = project.models.some(
+    ({ file, settings: its }) => !file && !its.from_scratch && !its.encoder && its.per !== "object",
+  );
   $("download-note").hidden = $("encoder-choice").hidden || Boolean(encoder) || has_encoder;
   let units = [option("", "image"), option("group", "patient or specimen")];
   if (has_marks()) units = [option("", "fragment"), option("pixel")];
