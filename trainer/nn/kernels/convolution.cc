@@ -4,6 +4,7 @@
 #include <map>
 #include <mutex>
 #include <set>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -16,11 +17,39 @@ namespace {
 
 using Sizes = dnnl::memory::dims;
 constexpr auto kChannelsLast = at::MemoryFormat::ChannelsLast;
+constexpr std::int64_t kFewestBlockedChannels = 16;
 
 std::int64_t places_in(std::int64_t edge, std::int64_t kernel, std::int64_t stride,
                        std::int64_t padding) {
   return (edge + 2 * padding - kernel) / stride + 1;
 }
+
+void reorder(const dnnl::memory& from, const dnnl::memory& to) {
+  execute(dnnl::reorder(from, to), {{DNNL_ARG_FROM, from}, {DNNL_ARG_TO, to}});
+}
+
+// A tensor of maps in the layout that a primitive wants, which may need a copy.
+class MapsInLayout {
+ public:
+  MapsInLayout(const at::Tensor& maps, const dnnl::memory::desc& layout)
+      : given_(memory_of(maps, layout_of_maps(maps.sizes().vec(), maps.scalar_type()))) {
+    if (given_.get_desc() != layout)
+      copy_ = at::empty(static_cast<std::int64_t>(layout.get_size()), at::kByte);
+    wanted_ = copy_.defined() ? memory_of(copy_, layout) : given_;
+  }
+
+  const dnnl::memory& memory() const { return wanted_; }
+  void load() const {
+    if (copy_.defined()) reorder(given_, wanted_);
+  }
+  void store() const {
+    if (copy_.defined()) reorder(wanted_, given_);
+  }
+
+ private:
+  dnnl::memory given_, wanted_;
+  at::Tensor copy_;
+};
 
 dnnl::primitive_attr steps_after(const Convolution& convolution) {
   dnnl::post_ops steps;
@@ -81,7 +110,7 @@ struct PackedConvolution::Impl {
     const at::Tensor plain = convolution.weight.contiguous().view(grouped_sizes());
     const dnnl::memory from = memory_of(plain, layout_of(plain));
     dnnl::memory to(layout, engine());
-    execute(dnnl::reorder(from, to), {{DNNL_ARG_FROM, from}, {DNNL_ARG_TO, to}});
+    reorder(from, to);
     return to;
   }
 
@@ -94,10 +123,18 @@ struct PackedConvolution::Impl {
     const dnnl::memory::desc weights(grouped_sizes(), data_type(products),
                                      dnnl::memory::format_tag::any);
     const at::ScalarType input = products == at::kChar ? at::kByte : products;
-    const auto layouts = choose_code<dnnl::convolution_forward>(
-        steps_after(convolution), kInference, dnnl::algorithm::convolution_direct,
-        layout_of_maps(in, input), weights, layout_of(convolution.bias),
-        layout_of_maps(out, result), Sizes{stride, stride}, padding, padding);
+    const auto choose = [&](dnnl::memory::format_tag order) {
+      return choose_code<dnnl::convolution_forward>(
+          steps_after(convolution), kInference, dnnl::algorithm::convolution_direct,
+          dnnl::memory::desc(in, data_type(input), order), weights, layout_of(convolution.bias),
+          dnnl::memory::desc(out, data_type(result), order), Sizes{stride, stride}, padding,
+          padding);
+    };
+    auto layouts = choose(dnnl::memory::format_tag::nhwc);
+    // This kernel is up to three times as fast on blocks of channels, which repays two copies.
+    if (std::string_view(layouts.impl_info_str()) == "jit:avx2" && convolution.groups == 1 &&
+        kernel[1] >= kFewestBlockedChannels)
+      layouts = choose(dnnl::memory::format_tag::any);
     return {layouts, dnnl::convolution_forward(layouts), weights_in(layouts.weights_desc()), input,
             result};
   }
@@ -110,11 +147,15 @@ struct PackedConvolution::Impl {
     TORCH_CHECK(out.sizes().equals(sizes) && added.defined() == convolution.adds);
     const dnnl::memory::desc room = plan.layouts.scratchpad_desc();
     const at::Tensor scratch = at::empty(static_cast<std::int64_t>(room.get_size()), at::kByte);
+    const MapsInLayout source(in, plan.layouts.src_desc()), result(out, plan.layouts.dst_desc());
+    source.load();
+    if (convolution.adds) result.load();
     execute(plan.primitive, {{DNNL_ARG_SCRATCHPAD, memory_of(scratch, room)},
-                             {DNNL_ARG_SRC, memory_of(in, plan.layouts.src_desc())},
+                             {DNNL_ARG_SRC, source.memory()},
                              {DNNL_ARG_WEIGHTS, plan.weights},
                              {DNNL_ARG_BIAS, memory_of(convolution.bias, plan.layouts.bias_desc())},
-                             {DNNL_ARG_DST, memory_of(out, plan.layouts.dst_desc())}});
+                             {DNNL_ARG_DST, result.memory()}});
+    result.store();
     return out;
   }
 

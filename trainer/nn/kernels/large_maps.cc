@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "trainer/nn/kernels/simd/enlarging.h"
+#include "trainer/nn/kernels/simd/pooling.h"
 #include "trainer/nn/kernels/simd/winograd.h"
 #include "trainer/nn/kernels/simd/winograd_loops.h"
 #include "trainer/nn/kernels/threads.h"
@@ -79,6 +80,21 @@ PackedStep packed_step(Convolution convolution, at::ScalarType type) {
   if (type == at::kFloat && suits_fixed_filters(convolution)) return by_fixed_filters(convolution);
   return [kernel = std::make_shared<PackedConvolution>(std::move(convolution), type)](
              const at::Tensor& x, const at::Tensor& added) { return (*kernel)(x, added); };
+}
+
+at::Tensor pooled_by_three(const at::Tensor& given) {
+  const at::Tensor x = given.contiguous(kPixelByPixel);
+  const vectors::PoolShape shape{x.size(2) / 2, x.size(3) / 2, x.size(1)};
+  at::Tensor y =
+      at::empty({x.size(0), shape.channels, shape.rows, shape.columns}, at::kFloat, kPixelByPixel);
+  for (std::int64_t i = 0; i < x.size(0); ++i)
+    vectors::pool_overlapping(shape, x[i].data_ptr<float>(), y[i].data_ptr<float>());
+  return y;
+}
+
+bool can_pool_by_three(const at::Tensor& x) {
+  return x.scalar_type() == at::kFloat && x.size(1) % vectors::kChannelStep == 0 &&
+         x.size(2) % 2 == 0 && x.size(3) % 2 == 0;
 }
 
 at::Tensor enlarged_beside(const at::Tensor& x, const at::Tensor& beside) {

@@ -21,4 +21,9 @@ PackedStep packed_step(Convolution convolution, at::ScalarType type);
 // It has gradients.
 at::Tensor enlarged_beside(const at::Tensor& x, const at::Tensor& beside);
 
+// The pooling of ResNet in inference on the processor: 3x3 with a stride of 2 and a padding of 1.
+// On large maps, those of oneDNN and LibTorch take four times as long.
+bool can_pool_by_three(const at::Tensor& x);
+at::Tensor pooled_by_three(const at::Tensor& x);
+
 }  // namespace frag::kernels

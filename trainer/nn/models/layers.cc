@@ -174,9 +174,11 @@ class Pool : public Layer {
                        places(x.size(3), kernel_, stride_, padding_));
     }
     if (pooling_ == Pooling::mean) return at::avg_pool2d(x, kernel_, stride_, padding_);
-    return packed_ && !c10::GradMode::is_enabled()
-               ? kernels::max_pool(x, kernel_, stride_, padding_)
-               : at::max_pool2d(x, kernel_, stride_, padding_);
+    if (!packed_ || c10::GradMode::is_enabled())
+      return at::max_pool2d(x, kernel_, stride_, padding_);
+    return kernel_ == 3 && stride_ == 2 && padding_ == 1 && kernels::can_pool_by_three(x)
+               ? kernels::pooled_by_three(x)
+               : kernels::max_pool(x, kernel_, stride_, padding_);
   }
 
   void pack(std::optional<at::ScalarType> type) override { packed_ = type.has_value(); }

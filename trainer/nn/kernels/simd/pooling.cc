@@ -52,6 +52,25 @@ void pool_on_target(const PoolShape& shape, const float* x, float* y, std::uint8
   }
 }
 
+// Above the first row and left of the first column, it takes these again.
+void pool_overlapping_on_target(const PoolShape& shape, const float* x, float* y) {
+  const std::int64_t channels = shape.channels, row = 2 * shape.columns * channels;
+  for (std::int64_t top = 0; top < shape.rows; ++top) {
+    for (std::int64_t left = 0; left < shape.columns; ++left, y += channels) {
+      const float* centre = x + 2 * (top * row + left * channels);
+      const std::array<std::int64_t, 3> rows{top > 0 ? -row : 0, 0, row},
+          columns{left > 0 ? -channels : 0, 0, channels};
+      for (std::int64_t c = 0; c < channels; c += kLanes) {
+        auto largest = hn::LoadU(Floats(), centre + c);
+        for (std::size_t i = 0; i < 9; ++i)
+          largest =
+              hn::Max(largest, hn::LoadU(Floats(), centre + rows[i / 3] + columns[i % 3] + c));
+        hn::StoreU(largest, Floats(), y + c);
+      }
+    }
+  }
+}
+
 void unpool_on_target(const PoolShape& shape, const float* of_y, const std::uint8_t* chosen,
                       float* of_x) {
   const std::int64_t channels = shape.channels, pixels = shape.rows * shape.columns;
@@ -76,10 +95,15 @@ HWY_AFTER_NAMESPACE();
 namespace frag::vectors {
 
 HWY_EXPORT(pool_on_target);
+HWY_EXPORT(pool_overlapping_on_target);
 HWY_EXPORT(unpool_on_target);
 
 void pool(const PoolShape& shape, const float* x, float* y, std::uint8_t* chosen) {
   HWY_DYNAMIC_DISPATCH(pool_on_target)(shape, x, y, chosen);
+}
+
+void pool_overlapping(const PoolShape& shape, const float* x, float* y) {
+  HWY_DYNAMIC_DISPATCH(pool_overlapping_on_target)(shape, x, y);
 }
 
 void unpool(const PoolShape& shape, const float* of_y, const std::uint8_t* chosen, float* of_x) {
