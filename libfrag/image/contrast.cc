@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <numeric>
 #include <opencv2/imgproc.hpp>
+#include <span>
 
 #include "libfrag/image/mat.h"
 
@@ -16,16 +17,16 @@ void for_each_sample(AnyImage& image, Visit visit) {
   const std::int64_t samples = image.width() * image.channels();
   for (std::int64_t y = 0; y < image.height(); ++y) {
     if (image.bits() == 16) {
-      for (std::int64_t x = 0; x < samples; ++x) visit(image.row16(y)[x]);
+      for (auto& sample : std::span(image.row16(y), samples)) visit(sample);
     } else {
-      for (std::int64_t x = 0; x < samples; ++x) visit(image.row(y)[x]);
+      for (auto& sample : std::span(image.row(y), samples)) visit(sample);
     }
   }
 }
 
 void apply_table(Image& image, const std::vector<std::uint16_t>& table) {
-  for_each_sample(image, [&table](auto& sample) {
-    sample = static_cast<std::remove_reference_t<decltype(sample)>>(table[sample]);
+  for_each_sample(image, [levels = table.data()](auto& sample) {
+    sample = static_cast<std::remove_reference_t<decltype(sample)>>(levels[sample]);
   });
 }
 

@@ -2,10 +2,10 @@
 #include "libfrag/image/label_image.h"
 
 #include <algorithm>
-#include <cstring>
 #include <utility>
 
 #include "libfrag/base/error.h"
+#include "libfrag/image/equal_runs.h"
 
 namespace frag {
 namespace {
@@ -22,16 +22,6 @@ std::int64_t end_of_run(std::uint32_t run) {
 
 std::uint8_t number_of_run(std::uint32_t run) {
   return static_cast<std::uint8_t>(run);
-}
-
-// The first place after `from` that has another number, or `count`. Slides have billions of equal
-// pixels, so it compares eight at a time.
-std::int64_t end_of_equals(const std::uint8_t* numbers, std::int64_t from, std::int64_t count) {
-  const std::uint64_t eight = numbers[from] * 0x0101010101010101U;
-  std::int64_t end = from + 1;
-  while (end + 8 <= count && std::memcmp(numbers + end, &eight, 8) == 0) end += 8;
-  while (end < count && numbers[end] == numbers[from]) ++end;
-  return end;
 }
 
 void append_runs(std::vector<std::uint32_t>& runs, const std::uint8_t* numbers,

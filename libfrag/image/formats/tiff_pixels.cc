@@ -281,8 +281,18 @@ LevelBlock TiffPixels::read_stored(int level_number, const Box& box) const {
     for (std::int64_t y = part.y; y < part.y + part.height; ++y) {
       const std::uint8_t* in = block->at(part.x - area.x, y - area.y);
       double* out = all.at(part.x - stored.x, y - stored.y).data() + plane;
-      for (std::int64_t x = 0; x < part.width; ++x, out += all.channels) {
-        for (int i = 0; i < samples; ++i, in += bytes) out[i] = number(in);
+      const auto copy_row = [&](const auto& read) {
+        for (std::int64_t x = 0; x < part.width; ++x, out += all.channels) {
+          for (int i = 0; i < samples; ++i, in += bytes) out[i] = read(in);
+        }
+      };
+      // The two usual types are read without a call for each sample.
+      if (number == number_at<std::uint8_t>) {
+        copy_row([](const std::uint8_t* at) { return *at; });
+      } else if (number == number_at<std::uint16_t>) {
+        copy_row([](const std::uint8_t* at) { return number_at<std::uint16_t>(at); });
+      } else {
+        copy_row(number);
       }
     }
   };

@@ -8,8 +8,11 @@
 #include <numbers>
 #include <numeric>
 #include <opencv2/imgproc.hpp>
+#include <tuple>
 #include <unordered_map>
 #include <utility>
+
+#include "libfrag/image/equal_runs.h"
 
 namespace frag {
 namespace {
@@ -44,16 +47,19 @@ double pixels_within(const std::vector<cv::Point>& corners) {
   return cv::contourArea(corners) + on_sides / 2 + 1;
 }
 
-// The largest `length(dx, dy)` between two of the points, or from one to itself.
-double longest_between(const std::vector<cv::Point>& points, const auto& length) {
-  double most = 0;
+// The greatest distance between two of the points, or from one to itself. `sides(dx, dy)` gives its
+// two sides.
+double longest_between(const std::vector<cv::Point>& points, const auto& sides) {
+  cv::Point2d most;
+  double square = 0;
   for (std::size_t i = 0; i < points.size(); ++i) {
     for (std::size_t j = 0; j <= i; ++j) {
       const cv::Point gap = points[i] - points[j];
-      most = std::max(most, length(std::abs(gap.x), std::abs(gap.y)));
+      const cv::Point2d own = sides(std::abs(gap.x), std::abs(gap.y));
+      if (own.dot(own) > square) std::tie(most, square) = std::pair(own, own.dot(own));
     }
   }
-  return most;
+  return std::hypot(most.x, most.y);
 }
 
 // An object as far as the rows have shown it.
@@ -83,9 +89,9 @@ class GrowingRegion {
     made.aspect_ratio = std::sqrt((xx + yy + gap) / (xx + yy - gap));
     const std::vector<cv::Point> convex = convex_image_of(hull_);
     made.largest_diameter = longest_between(
-        convex, [](int dx, int dy) { return std::hypot(std::max(dx, dy) + 1, std::min(dx, dy)); });
+        convex, [](int dx, int dy) { return cv::Point(std::max(dx, dy) + 1, std::min(dx, dy)); });
     made.corner_diameter =
-        longest_between(hull_, [](int dx, int dy) { return std::hypot(dx + 1, dy + 1); });
+        longest_between(hull_, [](int dx, int dy) { return cv::Point(dx + 1, dy + 1); });
     made.solidity = area() / pixels_within(convex);
     made.convexity = area() / pixels_within(hull_);
     return made;
@@ -186,6 +192,7 @@ class FieldScan {
   bool touches_edge(const ObjectRun& run) const {
     bool touches =
         run.begin == 0 || run.y == 0 || run.end == width_ || run.y + 1 == outside_.height();
+    if (touches || outside_.runs().empty()) return touches;
     outside_.for_each_run(widened({run.begin, run.y, run.end - run.begin, 1}, 1),
                           [&touches](const ObjectRun&) { touches = true; });
     return touches;
@@ -207,7 +214,7 @@ class FieldScan {
     std::vector<Stretch> stretches;
     int chord = 0;
     for (int begin = 0, end = 0; begin < width_; begin = end) {
-      while (end < width_ && numbers[end] == numbers[begin]) ++end;
+      end = static_cast<int>(end_of_equals(numbers, begin, width_));
       stretches.push_back({begin, end, numbers[begin]});
       const bool is_labelled = numbers[begin] != kUnlabelled;
       if (is_labelled) chord += end - begin;
@@ -215,6 +222,8 @@ class FieldScan {
       if (!is_labelled) unlabelled_.push_back({y, begin, end, 1});
     }
     lines_.add_row(std::move(stretches), sums);
+    // Chords begin or end only in the first row, and in or below a row with unlabelled pixels.
+    if (y > 0 && (unlabelled_.empty() || unlabelled_.back().y < y - 1)) return;
     for (int& top : tops_) {
       if ((*numbers++ == kUnlabelled) == (top == kOutside)) continue;
       if (top != kOutside) down_.add(y - top);

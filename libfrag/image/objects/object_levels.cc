@@ -5,59 +5,83 @@
 #include <array>
 #include <cmath>
 #include <map>
+#include <memory>
 #include <utility>
 
 #include "libfrag/base/stop.h"
+#include "libfrag/image/equal_runs.h"
 
 namespace frag {
 namespace {
 
-// For each pixel of a square, the nearest object within the reach of rings.
+// For each pixel of a square, the nearest object within the reach of rings; of equally near pixels,
+// the first in the order of rows counts. It finds the nearest within each row, and then among rows.
 class NearestObjects {
  public:
   NearestObjects(const Box& square, int reach)
       : square_(square),
         reach_(reach),
-        objects_(static_cast<std::size_t>(square.width * square.height)),
-        distances_(objects_.size(), beyond()) {}
+        objects_(
+            std::make_unique_for_overwrite<std::uint32_t[]>(place_of(0, square.height + reach))),
+        distances_(place_of(0, square.height + reach), beyond()) {}
 
+  // In the order of rows. It lies within the reach of the square.
   void add(const ObjectRun& run) {
-    const Box near =
-        common_part(widened({run.begin, run.y, run.end - run.begin, 1}, reach_), square_);
-    for (std::int64_t y = near.y; y < near.y + near.height; ++y) {
-      for (std::int64_t x = near.x; x < near.x + near.width; ++x) {
-        const std::int64_t across = std::max({std::int64_t{0}, run.begin - x, x + 1 - run.end});
-        const std::int64_t distance = across * across + (y - run.y) * (y - run.y);
-        const std::size_t at = place_of(x - square_.x, y - square_.y);
-        if (distance >= distances_[at]) continue;
-        distances_[at] = static_cast<std::uint16_t>(distance);
-        objects_[at] = run.object;
-      }
+    const std::int64_t begin = run.begin - square_.x, end = run.end - square_.x;
+    const std::size_t row = place_of(0, run.y - square_.y);
+    const std::int64_t last = std::min(end + reach_, square_.width);
+    for (std::int64_t x = std::max<std::int64_t>(0, begin - reach_); x < last; ++x) {
+      const std::int64_t across = std::max({std::int64_t{0}, begin - x, x + 1 - end});
+      if (across * across >= distances_[row + x]) continue;
+      distances_[row + x] = static_cast<std::int16_t>(across * across);
+      objects_[row + x] = run.object;
     }
   }
 
-  // Calls visit(x, y, object, is_inside) for the pixels of objects and rings, from the corner.
+  // Calls visit(begin, end, y, object, is_inside) for runs of the pixels of objects and rings, from
+  // the corner.
   template <class Visit>
   void for_each(const Visit& visit) const {
+    std::vector<std::int16_t> nearest;
     for (std::int64_t y = 0; y < square_.height; ++y) {
-      for (std::int64_t x = 0; x < square_.width; ++x) {
-        const int distance = distances_[place_of(x, y)];
-        if (distance == 0 || (distance > kGapOfRing * kGapOfRing && distance < beyond()))
-          visit(x, y, objects_[place_of(x, y)], distance == 0);
+      nearest.assign(square_.width, beyond());
+      for (int down = -reach_; down <= reach_; ++down) {
+        const std::int16_t* own = &distances_[place_of(0, y + down)];
+        for (std::int16_t& least : nearest)
+          least = std::min(least, static_cast<std::int16_t>(*own++ + down * down));
+      }
+      for (std::int64_t x = 0, end = 0; x < square_.width; x = end) {
+        const int distance = nearest[x];
+        end = end_of_equals(nearest.data(), x, square_.width);
+        if (distance == 0) {
+          const std::uint32_t* objects = &objects_[place_of(0, y)];
+          end = end_of_equals(objects, x, end);
+          visit(x, end, y, objects[x], true);
+        } else if (distance > kGapOfRing * kGapOfRing && distance < beyond()) {
+          for (; x < end; ++x) visit(x, x + 1, y, object_at(x, y, distance), false);
+        }
       }
     }
   }
 
  private:
-  std::uint16_t beyond() const { return static_cast<std::uint16_t>(reach_ * reach_ + 1); }
+  std::int16_t beyond() const { return static_cast<std::int16_t>(reach_ * reach_ + 1); }
+  // There are rows within the reach above and below the square.
   std::size_t place_of(std::int64_t x, std::int64_t y) const {
-    return static_cast<std::size_t>(y * square_.width + x);
+    return static_cast<std::size_t>((y + reach_) * square_.width + x);
+  }
+
+  std::uint32_t object_at(std::int64_t x, std::int64_t y, int distance) const {
+    int down = -reach_;
+    while (distances_[place_of(x, y + down)] + down * down != distance) ++down;
+    return objects_[place_of(x, y + down)];
   }
 
   const Box square_;
   const int reach_;
-  std::vector<std::uint32_t> objects_;
-  std::vector<std::uint16_t> distances_;  // squared
+  // The nearest in the same row; it is set only if its squared distance is less than beyond().
+  const std::unique_ptr<std::uint32_t[]> objects_;  // NOLINT(*-avoid-c-arrays)
+  std::vector<std::int16_t> distances_;
 };
 
 // Finds out whether the highest level of a channel is one at which the camera has clipped.
@@ -78,7 +102,8 @@ class ClippingTest {
     constexpr double kLeastPlateau = 8, kTimesTheNext = 4;
     const bool is_usual =
         bits == 8 ? top_.level == UINT8_MAX : std::ranges::contains(kOfDeepCameras, top_.level);
-    const bool has_noise = pixels_ > top_.pixels && 2 * changes_ > pixels_ - top_.pixels;
+    const double below = static_cast<double>(pixels_) - top_.pixels;
+    const bool has_noise = below > 0 && 2 * static_cast<double>(changes_) > below;
     const bool is_plateau = top_.pixels >= std::max(kLeastPlateau, kTimesTheNext * next_.pixels);
     return is_usual || (has_noise && is_plateau) ? top_.level : NAN;
   }
@@ -88,7 +113,8 @@ class ClippingTest {
     double level = -HUGE_VAL, pixels = 0;
   };
   Tally top_, next_;  // the two highest levels within objects
-  double pixels_ = 0, changes_ = 0, last_ = 0;
+  std::int64_t pixels_ = 0, changes_ = 0;
+  double last_ = 0;
 };
 
 class LevelSums {
@@ -113,9 +139,10 @@ class LevelSums {
     for (const auto& [layer, runs] : layers) {
       NearestObjects nearest(square, reach);
       for (const ObjectRun& run : runs) nearest.add(run);
-      nearest.for_each([&](std::int64_t x, std::int64_t y, std::uint32_t object, bool is_inside) {
-        if (!is_inside && !outside.empty() && outside.row(y)[x] != 0) return;
-        add_pixel(levels.at(x, y), object, is_inside);
+      nearest.for_each([&](std::int64_t begin, std::int64_t end, std::int64_t y,
+                           std::uint32_t object, bool is_inside) {
+        if (!is_inside && !outside.empty() && outside.row(y)[begin] != 0) return;
+        add_pixels(levels.at(begin, y).data(), end - begin, levels.channels, object, is_inside);
       });
     }
   }
@@ -140,16 +167,27 @@ class LevelSums {
     double inside = 0, ring = 0, highest = -HUGE_VAL, at_highest = 0;
   };
 
-  void add_pixel(std::span<const double> levels, std::uint32_t object, bool is_inside) {
-    rings_[object] += is_inside ? 0 : 1;
+  // The levels of one pixel lie `step` after those of the last.
+  void add_pixels(const double* levels, std::int64_t count, std::size_t step, std::uint32_t object,
+                  bool is_inside) {
+    rings_[object] += is_inside ? 0 : static_cast<double>(count);
     for (std::size_t c = 0; c < source_.channels; ++c) {
-      Sums& one = sums_[object * source_.channels + c];
-      const double level = levels[c];
-      (is_inside ? one.inside : one.ring) += level;
-      clipping_[c].add(level, is_inside);
-      if (!is_inside || !(level >= one.highest)) continue;
-      one.at_highest = level > one.highest ? 1 : one.at_highest + 1;
-      one.highest = level;
+      Sums one = sums_[object * source_.channels + c];  // copies, which stay in registers
+      ClippingTest clipping = clipping_[c];
+      for (std::int64_t i = 0; i < count; ++i) {
+        const double level = levels[i * step + c];
+        clipping.add(level, is_inside);
+        if (!is_inside) {
+          one.ring += level;
+          continue;
+        }
+        one.inside += level;
+        if (!(level >= one.highest)) continue;
+        one.at_highest = level > one.highest ? 1 : one.at_highest + 1;
+        one.highest = level;
+      }
+      sums_[object * source_.channels + c] = one;
+      clipping_[c] = clipping;
     }
   }
 

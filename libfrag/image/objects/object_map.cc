@@ -4,11 +4,13 @@
 #include <array>
 #include <map>
 #include <numeric>
+#include <ranges>
 #include <tuple>
 #include <unordered_map>
 #include <utility>
 
 #include "libfrag/base/error.h"
+#include "libfrag/image/equal_runs.h"
 
 namespace frag {
 namespace {
@@ -52,10 +54,9 @@ std::vector<std::int64_t> nearest_pixels(std::int64_t to, std::int64_t from) {
 
 void add_object_runs(std::span<const std::uint32_t> keys, std::int64_t x, std::int64_t y,
                      std::vector<ObjectRun>& runs) {
-  for (auto begin = keys.begin(), end = begin; begin != keys.end(); begin = end) {
-    while (end != keys.end() && *end == *begin) ++end;
-    if (*begin != 0)
-      runs.push_back(object_run(y, x + (begin - keys.begin()), x + (end - keys.begin()), *begin));
+  for (std::int64_t begin = 0, end = 0; begin < std::ssize(keys); begin = end) {
+    end = end_of_equals(keys.data(), begin, std::ssize(keys));
+    if (keys[begin] != 0) runs.push_back(object_run(y, x + begin, x + end, keys[begin]));
   }
 }
 
@@ -93,7 +94,7 @@ ObjectMap ObjectMap::of_classes(const LabelImage& map, const PerLabel<bool>& cla
   const std::int64_t width = map.width();
   for_each_row(map, [&](std::int64_t y, const std::uint8_t* row) {
     for (std::int64_t begin = 0, end = 0; begin < width; begin = end) {
-      while (end < width && row[end] == row[begin]) ++end;
+      end = end_of_equals(row, begin, width);
       if (classes[row[begin]]) runs.push_back(object_run(y, begin, end, row[begin] + 1U));
     }
   });
@@ -133,7 +134,9 @@ ObjectMap ObjectMap::from_bytes(std::string_view bytes, std::int64_t width, std:
 }
 
 void ObjectMap::classify(const LabelImage& map) {
-  std::map<std::pair<std::uint32_t, std::uint8_t>, std::int64_t> areas;
+  // The areas of each object's classes. Most have only the class of their first pixel.
+  std::vector<std::int64_t> of_first(objects_.size());
+  std::map<std::pair<std::uint32_t, std::uint8_t>, std::int64_t> of_others;
   for (std::size_t tile = 0; tile < map.tiles(); ++tile) {
     const Box box = map.box_of(tile);
     Image classes;
@@ -142,16 +145,21 @@ void ObjectMap::classify(const LabelImage& map) {
       const std::uint8_t* const row = classes.row(run.y - box.y);
       for (std::int64_t begin = run.begin - box.x, end = begin; begin < run.end - box.x;
            begin = end) {
-        while (end < run.end - box.x && row[end] == row[begin]) ++end;
-        areas[{run.object, row[begin]}] += end - begin;
+        end = end_of_equals(row, begin, run.end - box.x);
+        MapObject& one = objects_[run.object];
+        if (of_first[run.object] == 0) one.class_number = row[begin];
+        (row[begin] == one.class_number ? of_first[run.object]
+                                        : of_others[{run.object, row[begin]}]) += end - begin;
       }
     });
   }
-  std::vector<std::int64_t> most(objects_.size());
-  for (const auto& [key, area] : areas) {
-    if (area <= most[key.first]) continue;
-    most[key.first] = area;
-    objects_[key.first].class_number = key.second;
+  for (const auto& [key, area] : of_others) {
+    const auto& [object, number] = key;
+    std::uint8_t& best = objects_[object].class_number;
+    if (std::pair(area, best) < std::pair(of_first[object], number))
+      continue;  // the lowest of equals
+    of_first[object] = area;
+    best = number;
   }
 }
 
@@ -195,6 +203,10 @@ ObjectMap ObjectMap::pieces() const {
 
 ObjectMap ObjectMap::sampled(std::span<const std::int64_t> columns,
                              std::span<const std::int64_t> rows) const {
+  if (std::ranges::equal(columns, std::views::iota(0L, width_)) &&
+      std::ranges::equal(rows, std::views::iota(0L, height_)) &&
+      std::ranges::is_sorted(objects_, {}, &MapObject::number))
+    return *this;
   const auto column_at = [columns](std::int64_t x) {
     return std::ranges::lower_bound(columns, x) - columns.begin();
   };

@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <numeric>
 #include <utility>
 
 #include "libfrag/base/stop.h"
@@ -88,93 +87,115 @@ class Watershed {
             corner(down, right)};
   }
 
-  // Those of objects; equal ones row by row.
-  std::vector<std::uint32_t> from_the_top() {
-    const std::span heights(heights_, relief_.total());
-    highest_ = std::ranges::max(heights);
-    std::vector<std::uint32_t> starts(highest_ + 1U);
-    for (const std::uint16_t height : heights) {
-      if (height > 0) ++starts[highest_ - height + 1U];
-    }
-    std::partial_sum(starts.begin(), starts.end(), starts.begin());
-    std::vector<std::uint32_t> order(starts.back());
-    for (std::uint32_t pixel = 0; pixel < heights.size(); ++pixel) {
-      if (heights[pixel] > 0) order[starts[highest_ - heights[pixel]]++] = pixel;
-    }
-    return order;
+  // Of equal heights, the first in the order of rows counts as the higher.
+  bool is_above(std::uint32_t one, std::uint32_t other) const {
+    return std::pair(heights_[one], other) > std::pair(heights_[other], one);
   }
 
-  // As the water falls, islands appear and join. The root of each is its highest pixel.
-  void find_summits() {
-    std::vector<std::uint32_t> parents(relief_.total());
-    const auto root_of = [&parents](std::uint32_t pixel) {
-      while (parents[pixel] != pixel) pixel = parents[pixel] = parents[parents[pixel]];
-      return pixel;
-    };
-    const std::vector<std::uint32_t> order = from_the_top();
-    for (const std::uint32_t pixel : order) {
-      std::uint32_t higher = parents[pixel] = pixel;
-      for (const std::uint32_t neighbour : with_corners(pixel)) {
-        std::uint32_t lower = parents[neighbour] == 0 ? higher : root_of(neighbour);
-        if (lower == higher) continue;
-        if (std::pair(heights_[lower], higher) > std::pair(heights_[higher], lower))
-          std::swap(lower, higher);
-        if (heights_[lower] >= std::max(least_, heights_[pixel] + prominence_))
-          summits_.push_back(lower);
-        parents[lower] = higher;
+  // The pixels that are high enough for a summit and above all their neighbours, from the highest.
+  std::vector<std::uint32_t> find_peaks() const {
+    std::vector<std::uint32_t> peaks;
+    const auto columns = static_cast<std::uint32_t>(relief_.cols);
+    std::vector<std::uint8_t> may_be(columns);
+    for (std::uint32_t first = columns; first + columns < relief_.total(); first += columns) {
+      const std::uint16_t *own = heights_ + first, *above = own - columns, *below = own + columns;
+      std::uint8_t* const marks = may_be.data();
+      for (std::size_t x = 0; x < columns; ++x)  // without branches, it becomes vector code
+        marks[x] = (own[x] > std::max(above[x], (own - 1)[x]) ? 1 : 0) &
+                   (own[x] >= std::max(below[x], own[x + 1]) ? 1 : 0);
+      for (std::uint32_t x = 0; x < columns; ++x) {
+        if (marks[x] != 0 && own[x] >= least_) peaks.push_back(first + x);
       }
     }
-    for (const std::uint32_t pixel : order) {
-      if (parents[pixel] == pixel && heights_[pixel] >= least_) summits_.push_back(pixel);
+    std::ranges::sort(peaks, std::bind_front(&Watershed::is_above, this));
+    return peaks;
+  }
+
+  // A peak is a summit if no higher pixel can be reached without descending by the prominence.
+  // Whatever an earlier search has seen leads to a higher peak, so no pixel is searched twice.
+  void find_summits() {
+    std::uint32_t search = 0;  // owners_ has the search that saw each pixel
+    std::vector<std::uint32_t> seen;
+    for (const std::uint32_t peak : find_peaks()) {
+      const int lowest = std::max(1, heights_[peak] - prominence_ + 1);
+      const std::size_t first = seen.size();
+      bool is_summit = owners_[peak] == 0;
+      if (is_summit) owners_[seen.emplace_back(peak)] = ++search;
+      for (std::size_t i = first; is_summit && i < seen.size(); ++i) {
+        for (const std::uint32_t neighbour : with_corners(seen[i])) {
+          if (heights_[neighbour] < lowest || owners_[neighbour] == search) continue;
+          is_summit = owners_[neighbour] == 0 && is_above(peak, neighbour);
+          if (!is_summit) break;
+          owners_[seen.emplace_back(neighbour)] = search;
+        }
+      }
+      if (is_summit) summits_.push_back(peak);
     }
+    for (const std::uint32_t pixel : seen) owners_[pixel] = 0;
     std::ranges::sort(summits_);
   }
 
   // Each level is a queue, so that two objects share a plateau evenly.
   void flood() {
-    owners_.resize(relief_.total());
-    std::vector<std::vector<std::uint32_t>> queues(highest_ + 1U);
-    std::uint32_t owner = 0;
-    for (const std::uint32_t summit : summits_) {
-      owners_[summit] = ++owner;
-      queues[heights_[summit]].push_back(summit);
-    }
-    for (std::uint16_t level = highest_; level > 0; queues[level--] = {}) {
-      for (std::size_t i = 0; i < queues[level].size(); ++i) {
-        const std::uint32_t pixel = queues[level][i];
+    constexpr std::size_t kAhead = 12;
+    std::uint16_t highest = 0;
+    for (const std::uint32_t summit : summits_) highest = std::max(highest, heights_[summit]);
+    std::vector<std::vector<std::uint32_t>> queues(highest + 1U);
+    // A pixel that has been reached loses its height, so one look tells whether it is open.
+    const auto reach = [&](std::uint32_t pixel, std::uint32_t owner, std::uint16_t level) {
+      owners_[pixel] = owner;
+      queues[std::min(level, std::exchange(heights_[pixel], 0))].push_back(pixel);
+    };
+    for (std::uint32_t owner = 0; const std::uint32_t summit : summits_)
+      reach(summit, ++owner, highest);
+    for (std::uint16_t level = highest; level > 0; queues[level--] = std::vector<std::uint32_t>()) {
+      const std::vector<std::uint32_t>& queue = queues[level];
+      for (std::size_t i = 0; i < queue.size(); ++i) {
+        if (i + kAhead < queue.size()) prefetch_around(queue[i + kAhead]);
+        const std::uint32_t pixel = queue[i], owner = owners_[pixel];
         for (const std::uint32_t neighbour : neighbours_of(pixel)) {
-          if (heights_[neighbour] == 0 || owners_[neighbour] != 0) continue;
-          owners_[neighbour] = owners_[pixel];
-          queues[std::min(level, heights_[neighbour])].push_back(neighbour);
+          if (heights_[neighbour] != 0) reach(neighbour, owner, level);
         }
       }
     }
   }
 
-  const cv::Mat relief_;
-  const std::uint16_t* const heights_ = relief_.ptr<std::uint16_t>();
+  // Each level visits all objects, which do not fit the cache together.
+  void prefetch_around(std::uint32_t pixel) const {
+    for (const int step : {-relief_.cols, 0, relief_.cols}) {
+      __builtin_prefetch(heights_ + pixel + step);
+      __builtin_prefetch(owners_.data() + pixel + step);
+    }
+  }
+
+  cv::Mat relief_;
+  std::uint16_t* const heights_ = relief_.ptr<std::uint16_t>();
   const int least_, prominence_;
-  std::uint16_t highest_ = 0;
-  std::vector<std::uint32_t> summits_, owners_;
+  std::vector<std::uint32_t> summits_, owners_ = std::vector<std::uint32_t>(relief_.total());
 };
 
+// Finds the objects that one square owns.
 class SquareSeparator {
  public:
   SquareSeparator(const LabelImage& map, const Separation& how) : map_(map), how_(how) {}
 
-  void add(const Box& square) {
+  void separate(const Box& square) {
     if (!map_.may_have(square, how_.classes)) return;
     std::int64_t margin = how_.first_margin;
     while (!try_margin(square, margin)) margin = std::min(2 * margin, how_.last_margin);
   }
 
-  SeparatedObjects finish() && {
-    ObjectMap objects(map_.width(), map_.height(), std::move(runs_), ObjectMap::Numbers::by_rows);
-    objects.erase_if(
-        [this](const MapObject& one) { return static_cast<double>(one.area) < how_.least_area; },
-        ObjectMap::Numbers::by_rows);
-    objects.classify(map_);
-    return {std::move(objects), std::move(cut_)};
+  // The keys of its objects follow the `keys` that `runs` has already.
+  void move_to(std::vector<ObjectRun>& runs, std::uint32_t& keys, std::vector<Box>& cut) {
+    for (ObjectRun& run : runs_) run.object += keys;
+    const auto added = runs.insert_range(runs.end(), std::exchange(runs_, {}));
+    // Both are in the order of rows, and merging them is quicker than sorting all at the end.
+    if (added != runs.end())
+      std::ranges::inplace_merge(
+          std::ranges::lower_bound(runs.begin(), added, added->y, {}, &ObjectRun::y), added,
+          runs.end(), {}, [](const ObjectRun& run) { return std::pair(run.y, run.begin); });
+    keys += keys_;
+    cut.append_range(cut_);
   }
 
  private:
@@ -204,11 +225,8 @@ class SquareSeparator {
       cut_.push_back(basins.pixel_at(summits[run.object - 1], window));
     }
     std::erase_if(runs, std::not_fn(is_owned));
-    for (ObjectRun run : runs) {
-      run.object += keys_;
-      runs_.push_back(run);
-    }
-    keys_ += static_cast<std::uint32_t>(summits.size());
+    runs_ = std::move(runs);
+    keys_ = static_cast<std::uint32_t>(summits.size());
     return true;
   }
 
@@ -229,9 +247,18 @@ class SquareSeparator {
 }  // namespace
 
 SeparatedObjects separate_objects(const LabelImage& map, const Separation& how) {
-  SquareSeparator separator(map, how);
-  for (const Box& square : squares_of(map.width(), map.height(), how.edge)) separator.add(square);
-  return std::move(separator).finish();
+  const std::vector<Box> squares = squares_of(map.width(), map.height(), how.edge);
+  std::vector separators(squares.size(), SquareSeparator(map, how));
+  how.for_each(squares.size(), [&](std::size_t i) { separators[i].separate(squares[i]); });
+  std::vector<ObjectRun> runs;
+  std::vector<Box> cut;
+  for (std::uint32_t keys = 0; SquareSeparator & one : separators) one.move_to(runs, keys, cut);
+  ObjectMap objects(map.width(), map.height(), std::move(runs), ObjectMap::Numbers::by_rows);
+  objects.erase_if(
+      [&how](const MapObject& one) { return static_cast<double>(one.area) < how.least_area; },
+      ObjectMap::Numbers::by_rows);
+  objects.classify(map);
+  return {std::move(objects), std::move(cut)};
 }
 
 }  // namespace frag

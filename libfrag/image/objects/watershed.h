@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <vector>
 
 #include "libfrag/image/objects/object_map.h"
@@ -25,6 +26,11 @@ struct Separation {
   // The map is separated in squares of this edge, and each owns the objects whose summits it has.
   // It looks beyond its edges, further and further until these objects are whole.
   std::int64_t edge = 2048, first_margin = 128, last_margin = 1024;
+  // Calls work(i) for each of `count` squares. It may do so on several threads.
+  void (*for_each)(std::size_t count, const std::function<void(std::size_t)>& work) =
+      [](std::size_t count, const std::function<void(std::size_t)>& work) {
+        for (std::size_t i = 0; i < count; ++i) work(i);
+      };
 };
 
 struct SeparatedObjects {

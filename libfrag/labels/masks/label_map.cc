@@ -7,6 +7,7 @@
 
 #include "libfrag/base/error.h"
 #include "libfrag/base/option_names.h"
+#include "libfrag/image/equal_runs.h"
 
 namespace frag {
 
@@ -122,7 +123,7 @@ void LabelMapBuilder::add_row(std::span<const std::uint8_t> numbers) {
     const std::size_t right = std::min(x + cell, numbers.size());
     while (x < right) {
       const std::size_t first = x;
-      while (x < right && numbers[x] == numbers[first]) ++x;
+      x = end_of_equals(numbers.data(), x, right);
       counts[std::min<std::size_t>(numbers[first], classes_)] +=
           static_cast<std::uint32_t>(x - first);
     }

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "libfrag/dataset/recipe/mask_values.h"
+#include "libfrag/image/equal_runs.h"
 
 namespace frag {
 
@@ -17,7 +18,7 @@ template <class Take>
 void for_each_mask_run(std::span<const MaskColour> row, const Take& take) {
   for (std::size_t x = 0; x < row.size();) {
     const std::size_t first = x;
-    while (x < row.size() && row[x] == row[first]) ++x;
+    x = end_of_equals(row.data(), x, std::ssize(row));
     take(row[first], first, x);
   }
 }
