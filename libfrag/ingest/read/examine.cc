@@ -24,6 +24,7 @@
 #include "libfrag/ingest/read/tile_classes.h"
 #include "libfrag/labels/image_sets.h"
 #include "libfrag/labels/masks/mask_file.h"
+#include "libfrag/labels/masks/mask_stacks.h"
 
 namespace frag {
 namespace {
@@ -119,6 +120,7 @@ class FileExaminer {
       result_.problems.push_back(error.notice());
       return std::move(result_);
     }
+    const OpenMaskStacks masks;
     for (const LabelledFile& entry : entries_) {
       for (const std::uint32_t page : pages_of(entry)) take_page(entry, page);
     }

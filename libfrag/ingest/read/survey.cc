@@ -15,6 +15,7 @@
 #include "libfrag/ingest/read/early_split.h"
 #include "libfrag/ingest/read/tile_classes.h"
 #include "libfrag/labels/image_sets.h"
+#include "libfrag/labels/masks/mask_stacks.h"
 
 namespace frag {
 namespace {
@@ -67,6 +68,7 @@ Headers read_headers(const LabelledFile& entry, const Recipe& recipe, PreparedFi
     const auto one = entry.page ? entry.page : recipe.page;
     const std::uint32_t first = one ? static_cast<std::uint32_t>(*one) : 0;
     const std::uint32_t end = one ? first + 1 : file.pages();
+    const OpenMaskStacks masks;
     for (std::uint32_t page = first; page < end; ++page) {
       try {
         ExaminedSource source = plan_source(entry, file, recipe, page, set);

@@ -149,6 +149,7 @@ void count_mask_page(MaskPage& mask, bool with_shapes, MaskCensus& census) {
 }  // namespace
 
 void MaskCensus::add(const std::filesystem::path& mask, MaskedPage source, bool with_shapes) {
+  const OpenMaskStacks stacks;
   try {
     for (std::uint32_t count = 1; source.page < count; ++source.page) {
       MaskPage one(mask, source, true);

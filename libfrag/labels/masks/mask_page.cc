@@ -85,10 +85,8 @@ MaskPage::MaskPage(std::filesystem::path path, const MaskedPage& source, bool as
     open_folder();
     return;
   }
-  stored_ = StoredMask::open(path_, as_indices && traits_of(decoder_).reads_mask_pages);
-  // Masks of datasets of decoder 1 are read by decoder 2.
-  if (!stored_) image_.emplace(ImageFile::from_path(path_, std::max(decoder_, Decoder::v2)));
-  const std::uint32_t pages = image_ ? image_->pages() : stored_->pages;
+  open(as_indices && traits_of(decoder_).reads_mask_pages);
+  const std::uint32_t pages = file_->pages();
   pages_are_channels_ = traits_of(decoder_).reads_mask_pages && source.pages == 1 && pages > 1 &&
                         pages <= kMostChannels;
   page_ = pages_are_channels_ ? 0 : page_of_mask(source, pages);
@@ -97,6 +95,13 @@ MaskPage::MaskPage(std::filesystem::path path, const MaskedPage& source, bool as
   if (image_) info_ = info_of_mask(*image_, page_);
   width_ = stored_ ? stored_->width : info_.width;
   height_ = stored_ ? stored_->height : info_.height;
+}
+
+void MaskPage::open(bool as_indices) {
+  // Masks of datasets of decoder 1 are read by decoder 2.
+  file_ = open_mask_file(path_, std::max(decoder_, Decoder::v2), as_indices);
+  stored_ = file_->stored.get();
+  image_ = file_->image;
 }
 
 void MaskPage::open_folder() {
@@ -151,9 +156,8 @@ std::span<const MaskColour> MaskPage::palette() const {
 }
 
 void MaskPage::use_colours() {
-  stored_.reset();
-  info_ = info_of_mask(image_.emplace(ImageFile::from_path(path_, std::max(decoder_, Decoder::v2))),
-                       page_);
+  open(false);
+  if (image_) info_ = info_of_mask(*image_, page_);
 }
 
 void MaskPage::read(const VisitRow& visit) {
@@ -180,6 +184,7 @@ void MaskPage::read(const VisitRow& visit) {
 void MaskPage::read_page(std::uint32_t page, const VisitRow& visit) {
   if (!stored_) return read_image(page, options_for_mask(info_, Opacity::ignored), visit);
   std::vector<MaskColour> values(static_cast<std::size_t>(width_));
+  const std::scoped_lock lock(file_->reading);
   stored_->read(page, [&](std::span<const std::int64_t> numbers) {
     std::ranges::transform(numbers, values.begin(), value_of_number);
     visit(values);

@@ -15,7 +15,7 @@
 
 #include "libfrag/dataset/recipe/mask_values.h"
 #include "libfrag/image/formats/read.h"
-#include "libfrag/labels/masks/stored_mask.h"
+#include "libfrag/labels/masks/mask_stacks.h"
 
 namespace frag {
 
@@ -64,6 +64,7 @@ class MaskPage {
   double overlap() const { return overlap_; }
 
  private:
+  void open(bool as_indices);
   void open_folder();
   void open_class_masks(MaskedPage source);
   void read_class_mask(std::size_t number, const VisitRow& visit);
@@ -76,7 +77,8 @@ class MaskPage {
 
   std::filesystem::path path_;
   Decoder decoder_;
-  std::unique_ptr<StoredMask> stored_;  // if it is null, image_ or objects_ are read
+  std::shared_ptr<OpenMask> file_;
+  StoredMask* stored_ = nullptr;  // of file_; if it is null, image_ or objects_ are read
   std::optional<ImageFile> image_;
   std::vector<std::filesystem::path> objects_;
   std::vector<std::unique_ptr<MaskPage>> of_classes_;  // null for a missing file

@@ -44,6 +44,7 @@ void check_options_for_pixels(const AutoRequest& request, const std::optional<Pr
 
 // Whether two neighbouring pixels have different values other than 0.
 bool objects_touch(const LabelledFile& file) {
+  const OpenMaskStacks stacks;
   MaskedPage which{.pages = 0, .class_masks = file.class_masks};
   bool touch = false;
   const auto differ = [](MaskColour one, MaskColour other) {
