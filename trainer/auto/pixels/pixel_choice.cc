@@ -30,6 +30,13 @@ struct PixelRows {
   std::vector<std::uint8_t> labels;
 };
 
+// A small sample is learned after some passes, but none takes fewer steps than strokes.
+double steps_for(const PixelRows& rows, const PixelRegime& regime) {
+  constexpr double kMostPasses = 10;
+  return std::clamp<double>(kMostPasses * static_cast<double>(rows.labels.size()) / kPixelBatch,
+                            kForStrokes.steps, regime.steps);
+}
+
 template <class Wanted>
 PixelRows rows_for(const PixelSample& sample, const PixelCandidate& candidate,
                    const Wanted& wanted) {
@@ -84,7 +91,7 @@ Perceptron fit_candidate(const PixelSample& sample, const PixelCandidate& candid
   const bool drifts = candidate.trust != Trust::levels, is_wide = candidate.trust == Trust::shapes;
   PerceptronSettings settings{
       .classes = sample.rates.size(),
-      .steps = static_cast<int>(effort * regime.steps),
+      .steps = static_cast<int>(effort * steps_for(rows, regime)),
       .noise =
           std::vector(sample.filters.features(),
                       candidate.trust == Trust::patches ? kDistrustedNoise : regime.filter_noise),

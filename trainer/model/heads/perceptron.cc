@@ -4,14 +4,11 @@
 #include <ATen/CPUGeneratorImpl.h>
 #include <ATen/Functions.h>
 #include <ATen/TensorOperators.h>
-#include <c10/core/GradMode.h>
-#include <torch/types.h>
-// After torch/types.h, which it needs but does not include.
-#include <torch/optim/adamw.h>
 
 #include <algorithm>
 #include <cmath>
 #include <numbers>
+#include <numeric>
 
 #include "libfrag/base/random.h"
 #include "libfrag/base/stop.h"
@@ -20,8 +17,10 @@
 namespace frag::trainer {
 namespace {
 
-constexpr std::int64_t kPixelBatch = 256, kNoiseRows = 8192;
-constexpr std::int64_t kPixelsAtOnce = 1024;  // their hidden units stay in the cache
+constexpr std::int64_t kNoiseRows = 8192;
+// Their hidden units stay in the cache. With a power of two, all rows would share a few of its
+// sets.
+constexpr std::int64_t kPixelsAtOnce = 528;
 constexpr double kPerceptronRate = 0.01, kPerceptronDecay = 0.01, kWarmingShare = 0.1;
 constexpr double kLeastSlope = 1e-20;
 
@@ -55,6 +54,8 @@ double perceptron_rate(int step, int steps) {
          (1 + std::cos(std::numbers::pi * (done - kWarmingShare) / (1 - kWarmingShare))) / 2;
 }
 
+// The network is so small that LibTorch's autograd and optimizers would take most of the time. So
+// this has the gradients written out, and all parameters in one tensor.
 class PerceptronTraining {
  public:
   PerceptronTraining(std::span<const float> rows, std::span<const std::uint8_t> labels,
@@ -68,41 +69,42 @@ class PerceptronTraining {
     const at::Tensor drift = row_over(settings.drift) / scaling_.deviation();
     noise_ = at::randn({kNoiseRows, rows_.size(1)}, generator_) * row_over(settings.noise);
     noise_ += at::randn({kNoiseRows, 1}, generator_) * drift;
-    std::int64_t inputs = rows_.size(1);
-    for (std::size_t i = 1; i <= kPerceptronLayers; ++i) {
-      const std::int64_t outputs =
-          i < kPerceptronLayers ? kPerceptronWidth : static_cast<std::int64_t>(settings.classes);
-      const double bound = 1 / std::sqrt(static_cast<double>(inputs));
-      parameters_.push_back(at::empty({inputs, outputs}).uniform_(-bound, bound, generator_));
-      parameters_.push_back(at::zeros({outputs}));
-      inputs = outputs;
+    std::vector<std::int64_t> widths(kPerceptronLayers + 1, kPerceptronWidth);
+    widths.front() = rows_.size(1);
+    widths.back() = static_cast<std::int64_t>(settings.classes);
+    std::vector<std::int64_t> sizes;
+    for (std::size_t i = 0; i < kPerceptronLayers; ++i)
+      sizes.insert(sizes.end(), {widths[i] * widths[i + 1], widths[i + 1]});
+    state_ = at::zeros({4, std::reduce(sizes.begin(), sizes.end())});
+    const auto numbers = state_[0].split_with_sizes(sizes),
+               slopes = state_[1].split_with_sizes(sizes);
+    for (std::size_t i = 0; i < kPerceptronLayers; ++i) {
+      layers_.push_back({numbers[2 * i].view({widths[i], -1}), numbers[2 * i + 1],
+                         slopes[2 * i].view({widths[i], -1}), slopes[2 * i + 1]});
+      const double bound = 1 / std::sqrt(static_cast<double>(widths[i]));
+      layers_.back().weight.uniform_(-bound, bound, generator_);
     }
   }
 
   Perceptron run() {
-    const c10::AutoGradMode with_gradients(true);
-    for (const at::Tensor& parameter : parameters_) parameter.requires_grad_();
-    torch::optim::AdamW optimiser(parameters_,
-                                  torch::optim::AdamWOptions().weight_decay(kPerceptronDecay));
     for (int step = 0; step < settings_.steps; ++step) {
       throw_if_stopped();
-      optimiser.param_groups().front().options().set_lr(perceptron_rate(step, settings_.steps));
       const at::Tensor drawn = at::randint(rows_.size(0), {kPixelBatch}, generator_, at::kLong);
-      optimiser.zero_grad();
-      const at::Tensor scores = logits(disturbed(rows_.index_select(0, drawn)));
-      // Easy pixels have subnormal gradients, which teach nothing and slow down every product.
-      scores.register_hook([](const at::Tensor& slope) { return slope.hardshrink(kLeastSlope); });
-      at::cross_entropy_loss(scores, labels_.index_select(0, drawn)).backward();
-      optimiser.step();
+      find_gradients(disturbed(rows_.index_select(0, drawn)), labels_.index_select(0, drawn));
+      descend(step);
     }
-    const c10::NoGradGuard no_grad;
-    Perceptron head{{scaling_.layer(parameters_[0], parameters_[1])}};
-    for (std::size_t i = 2; i < parameters_.size(); i += 2)
-      head.layers.push_back({floats_in(parameters_[i].t()), floats_in(parameters_[i + 1])});
+    Perceptron head{{scaling_.layer(layers_[0].weight, layers_[0].bias)}};
+    for (const Layer& layer : std::span(layers_).subspan(1))
+      head.layers.push_back({floats_in(layer.weight.t()), floats_in(layer.bias)});
     return head;
   }
 
  private:
+  struct Layer {
+    at::Tensor weight, bias;  // [inputs, outputs] and [outputs]
+    at::Tensor weight_gradient, bias_gradient;
+  };
+
   static Standardised scaling_of(const at::Tensor& rows) {
     const at::Tensor some = rows.slice(0, 0, rows.size(0), 1 + rows.size(0) / kNoiseRows);
     const at::Tensor mean = some.mean(0);
@@ -122,10 +124,40 @@ class PerceptronTraining {
         .add_(noise_.narrow(0, first, kPixelBatch));
   }
 
-  at::Tensor logits(at::Tensor x) const {
-    for (std::size_t i = 0; i < parameters_.size(); i += 2)
-      x = at::addmm(parameters_[i + 1], i == 0 ? x : x.relu(), parameters_[i]);
-    return x;
+  // Of the mean cross-entropy.
+  void find_gradients(const at::Tensor& batch, const at::Tensor& labels) {
+    std::vector<at::Tensor> inputs{batch};
+    for (const Layer& layer : layers_) {
+      inputs.push_back(at::addmm(layer.bias, inputs.back(), layer.weight));
+      if (&layer != &layers_.back()) inputs.back().relu_();
+    }
+    // Easy pixels have subnormal gradients, which teach nothing and slow down every product.
+    at::Tensor slope = inputs.back()
+                           .softmax(1)
+                           .scatter_(1, labels.unsqueeze(1), -1, "add")
+                           .div_(kPixelBatch)
+                           .hardshrink(kLeastSlope);
+    for (std::size_t i = layers_.size(); i-- > 0;) {
+      at::mm_out(layers_[i].weight_gradient, inputs[i].t(), slope);
+      at::sum_out(layers_[i].bias_gradient, slope, 0);
+      if (i > 0) slope = at::threshold_backward(slope.mm(layers_[i].weight.t()), inputs[i], 0);
+    }
+  }
+
+  // AdamW (Loshchilov and Hutter 2019), with its usual constants.
+  void descend(int step) {
+    constexpr double kOfMean = 0.9, kOfSquare = 0.999, kEpsilon = 1e-8;
+    const double rate = perceptron_rate(step, settings_.steps);
+    const std::vector<at::Tensor> rows = state_.unbind();
+    const at::Tensor &numbers = rows[0], &slopes = rows[1], &means = rows[2], &squares = rows[3];
+    means.lerp_(slopes, 1 - kOfMean);
+    squares.mul_(kOfSquare).addcmul_(slopes, slopes, 1 - kOfSquare);
+    // The mean of a unit that has died would decay into subnormal numbers.
+    means.copy_(means.hardshrink(kLeastSlope));
+    const double of_start = std::sqrt(1 - std::pow(kOfSquare, step + 1));
+    numbers.mul_(1 - rate * kPerceptronDecay)
+        .addcdiv_(means, squares.sqrt().add_(kEpsilon * of_start),
+                  -rate * of_start / (1 - std::pow(kOfMean, step + 1)));
   }
 
   const PerceptronSettings& settings_;
@@ -133,8 +165,9 @@ class PerceptronTraining {
   const Standardised scaling_;
   at::Generator generator_;
   SplitMix64 random_;
-  at::Tensor noise_;                    // drawing it for each batch would double the time
-  std::vector<at::Tensor> parameters_;  // weight [inputs, outputs] and bias, in turns
+  at::Tensor noise_;  // drawing it for each batch would double the time
+  at::Tensor state_;  // four rows: all parameters, their gradients, and the two averages of AdamW
+  std::vector<Layer> layers_;  // views of the first two
 };
 
 }  // namespace
@@ -147,7 +180,8 @@ std::vector<float> Perceptron::probabilities(std::span<const float> planes) cons
   const at::Tensor out = at::from_blob(result.data(), {std::ssize(layers.back().bias), pixels});
   for (std::int64_t first = 0; first < pixels; first += kPixelsAtOnce) {
     const std::int64_t count = std::min(kPixelsAtOnce, pixels - first);
-    out.narrow(1, first, count).copy_(pixel_logits(*this, all.narrow(1, first, count)).softmax(0));
+    out.narrow(1, first, count)
+        .copy_(pixel_logits(*this, all.narrow(1, first, count).contiguous()).softmax(0));
   }
   return result;
 }

@@ -25,6 +25,7 @@ struct Perceptron {
 
 inline constexpr std::int64_t kPerceptronWidth = 64;
 inline constexpr std::size_t kPerceptronLayers = 3;
+inline constexpr std::int64_t kPixelBatch = 256;  // in each step of its training
 
 struct PerceptronSettings {
   std::size_t classes = 0;
