@@ -57,7 +57,6 @@ dependencies:
   - xorg-xorgproto
   - zlib
   # Tests
-  - benchmark
   - catch2
   - curl
   - h5py

@@ -51,8 +51,8 @@ frag_library(libfrag/image
   O3 ALL
   UNITS geometry/)  # it has a Point of its own
 frag_per_instruction_set(image/rotation/render_kernel.cc)
-# Adds the newest x86 instruction set, which Highway omits by default. Public, because tests and
-# benchmarks go through the list of instruction sets.
+# Adds the newest x86 instruction set, which Highway omits by default. Public, because tests go
+# through the list of instruction sets.
 target_compile_definitions(libfrag_image PUBLIC HWY_WANT_AVX3_DL)
 
 frag_library(libfrag/similarity

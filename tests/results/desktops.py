@@ -16,13 +16,13 @@ import sys
 from pathlib import Path
 from statistics import median
 
-sys.path += [str(Path(__file__).resolve().parents[1] / one) for one in ("worker", "benchmarks")]
+sys.path += [str(Path(__file__).resolve().parents[1] / one) for one in ("worker", "peers")]
 
 from pip_workers import ROOT, PipWorker  # noqa: I001
 
 import psutil
 import torch
-import tuning_benchmark
+import tune_torch
 from services import Service, until
 from standing_grid import StandingGrid, run
 from tuning import lay_out_mitoses, rows_of, tell_model, tell_tests, tuning_job
@@ -31,7 +31,7 @@ from programs import fragd
 
 ANNA = "--invitation anna.json"
 AUTO = f"fragtrain auto train --labels ../train.csv -o model --features features {ANNA}"
-# The step of tuning_benchmark.py, in the rounds that `auto` plans for several workers.
+# The step of tune_torch.py, in the rounds that `auto` plans for several workers.
 TUNING = """from = "facebook/dinov2-small"
 input = 98
 rounds = 1000
@@ -83,7 +83,7 @@ def mixed(grid: StandingGrid) -> None:
 def speed(grid: StandingGrid) -> None:
     """Whole rounds, with their transfers, while the plain loop runs on the other core."""
     torch.set_num_threads(1)
-    plain, table = tuning_benchmark.pytorch(), Path("grid/jobs/1/rounds.csv")
+    plain, table = tune_torch.pytorch(), Path("grid/jobs/1/rounds.csv")
     run("frag cut train train.frag --fit whole --split train")
     with fragd("train.frag") as (process, mirror), PipWorker("pip").says("joined") as worker:
         Path("job.toml").write_text(f'mirrors = ["{mirror}"]\n{TUNING}')

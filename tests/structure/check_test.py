@@ -32,7 +32,7 @@ PROJECT = {
 project(small NONE)
 enable_testing()
 add_custom_target(product ALL COMMAND ${CMAKE_COMMAND} -E touch product.built)
-foreach(target unit_tests tests benchmarks)
+foreach(target unit_tests tests)
   add_custom_target(${target} COMMAND ${CMAKE_COMMAND} -E touch ${target}.built)
 endforeach()
 function(add folder name tier)
@@ -90,7 +90,7 @@ def test_tiers():
         ("./check tests/programs/long_test.sh libfrag", "long low lower", "product tests"),
         ("./check -R ^lo.g", "long", "product tests"),
         ("scripts/check/tier ci", "long", "product tests"),
-        ("scripts/check/tier release", "outside", "benchmarks product tests"),
+        ("scripts/check/tier release", "outside", "product tests"),
         (".ci/run", "long low lower mirror", "product tests unit_tests"),
     ]:
         run(*line.split())

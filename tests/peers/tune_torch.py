@@ -1,16 +1,6 @@
-#!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""The step with which `auto` tunes DINOv2-S, next to the same step in eager PyTorch 2.
+"""The step with which `auto` tunes DINOv2-S, as one would write it in PyTorch."""
 
-    tuning_benchmark.py [--threads N] PROGRAM...
-
-Each PROGRAM is the tuning_benchmark of a build. All are measured in turn; a row is the median.
-"""
-
-import argparse
-import os
-import statistics
-import subprocess
 import time
 
 import torch
@@ -18,7 +8,7 @@ from torch import nn
 from torch.nn import functional
 
 WIDTH, HEADS, PATCH, INPUT, BLOCKS, FROZEN = 384, 6, 14, 98, 12, 3
-BATCH, RANK, STEPS, TURNS = 16, 8, 5, 9
+BATCH, RANK, STEPS = 16, 8, 5
 
 
 class Linear(nn.Linear):
@@ -64,8 +54,7 @@ class Transformer(nn.Module):
         return self.head(torch.cat([x[:, 0], x[:, 1:].mean(1)], 1))
 
 
-def pytorch():
-    """Returns a function that gives fragments per second."""
+def tuning_step():
     network = Transformer()
     for name, parameter in network.named_parameters():
         parameter.requires_grad_("adapter" in name or "head" in name)
@@ -79,6 +68,13 @@ def pytorch():
         nn.utils.clip_grad_norm_(learned, 1)
         optimizer.step()
 
+    return step
+
+
+def pytorch():
+    """Returns a function that gives fragments per second."""
+    step = tuning_step()
+
     def rate():
         step()
         begin = time.perf_counter()
@@ -87,27 +83,3 @@ def pytorch():
         return BATCH * STEPS / (time.perf_counter() - begin)
 
     return rate
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("programs", nargs="+")
-    parser.add_argument("--threads", type=int, default=2)
-    options = parser.parse_args()
-    torch.set_num_threads(options.threads)
-    peer = pytorch()
-
-    def ours(program):
-        command = [program, str(options.threads), str(STEPS)]
-        as_fragtrain = os.environ | {"OMP_WAIT_POLICY": "passive"}
-        return float(subprocess.check_output(command, env=as_fragtrain).split()[0])
-
-    turns = [[peer(), *map(ours, options.programs)] for _ in range(TURNS)]
-    for i, name in enumerate([f"PyTorch {torch.__version__}", *options.programs]):
-        rate = statistics.median(turn[i] for turn in turns)
-        ratio = statistics.median(turn[i] / turn[0] for turn in turns)
-        print(f"{name}: {rate:.1f} fragments/s, {ratio:.2f}")
-
-
-if __name__ == "__main__":
-    main()
