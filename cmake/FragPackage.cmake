@@ -26,7 +26,7 @@ set(libraries api audit base dataset export fetch http image ingest labels setti
 list(TRANSFORM libraries PREPEND libfrag_)
 frag_archive(frag ${libraries})
 if(FRAG_TRAINER)
-  set(libraries api auto data distributed encoders evaluation fit grid model nn report)
+  set(libraries api auto data distributed encoders evaluation fit grid model nn prediction report)
   list(TRANSFORM libraries PREPEND trainer_)
   frag_archive(frag_model ${libraries} libfrag_cli libfrag_operations libfrag_report libfrag_rounds)
   # LibTorch's own package is not found again: a program must link the one that we compiled with.

@@ -6,7 +6,7 @@
 if(FRAG_TRAINER)
   set(package libfrag_train)
   set(programs fragtrain)
-  set(helpers fragtrain-learn)
+  set(helpers fragtrain-learn fragtrain-measure)
   install(FILES LICENSE DESTINATION ${SKBUILD_METADATA_DIR}/licenses COMPONENT wheel)
 else()
   set(package libfrag_programs)

@@ -43,8 +43,9 @@ int main(int argc, char** argv) {
   frag::add_cache(program);
   frag::add_workbench(program);
   frag::add_laboratory(program);
-  frag::cli::pass_on_trainer_commands(program, {"doctor", "report"},
-                                      [] { return frag::installed_program("fragtrain"); });
+  frag::cli::pass_on_trainer_commands(program, {"doctor", "report"}, [](std::string_view) {
+    return frag::installed_program("fragtrain");
+  });
   program.group_main_commands(
       "to classify images, measure areas or count cells",
       {"auto", "predict", "measure", "study", "eval", "export", "workbench"});

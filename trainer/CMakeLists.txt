@@ -7,7 +7,7 @@
 
 frag_library(trainer/data
   USES libfrag/fetch libfrag/rounds
-  LIBRARIES opencv_core
+  LIBRARIES opencv_core TBB::tbb
   O3 augmentation batch fragment_set texture settings/texture_distribution)
 
 frag_library(trainer/evaluation
@@ -33,6 +33,22 @@ if(NOT FRAG_TRAINER)
   return()
 endif()
 
+# ---- Without LibTorch, but only for fragtrain ----
+
+frag_library(trainer/prediction
+  USES libfrag/operations libfrag/report trainer/evaluation
+  LIBRARIES opencv_core opencv_imgproc
+  DEFINITIONS ${FRAG_VERSION_MACRO}
+  O3 output/channel_pictures pixel_map planes)
+
+frag_library(trainer/study USES trainer/prediction
+  LIBRARIES PkgConfig::RE2 TBB::tbb
+  DEFINITIONS ${FRAG_VERSION_MACRO})
+
+frag_program(fragtrain-measure trainer/commands HELPER
+  ONLY count measure measure_main prediction_command study
+  USES trainer/study)
+
 # ---- With LibTorch. Its headers are slow to compile, so only nn and model include them. ----
 
 include(FragBackend)
@@ -54,10 +70,10 @@ frag_library(trainer/encoders
   O3 checkpoints/stored_tensors)
 
 frag_library(trainer/model
-  USES libfrag/report trainer/encoders
+  USES trainer/encoders trainer/prediction
   LIBRARIES ${TORCH_LIBRARIES} onnx_proto opencv_core opencv_imgproc protobuf::libprotobuf
-  O3 pixels/box_maps pixels/class_looks
-    pixels/filters pixels/patch_map pixels/pixel_map pixels/planes
+  O3 pixels/box_maps pixels/class_looks pixels/filters pixels/patch_map
+     pixels/pixel_familiarity pixels/pixel_mapping
   UNITS heads/,export/ portable/  # a change of the others need not compile LibTorch's headers
   WITHOUT ${FRAG_MODEL_WITHOUT})
 
@@ -71,8 +87,7 @@ frag_library(trainer/grid USES trainer/distributed trainer/report)
 frag_library(trainer/auto USES trainer/grid UNITS prepare/,plan/choices)
 
 # c10 for c10::Error, and for the version of LibTorch.
-frag_library(trainer/api USES libfrag/operations trainer/auto LIBRARIES c10
-  DEFINITIONS ${FRAG_VERSION_MACRO})
+frag_library(trainer/api USES trainer/auto LIBRARIES c10 DEFINITIONS ${FRAG_VERSION_MACRO})
 target_include_directories(trainer_api SYSTEM PRIVATE ${TORCH_INCLUDE_DIRS})
 
 frag_library(trainer/federated
@@ -81,15 +96,11 @@ frag_library(trainer/federated
   DEFINITIONS ${FRAG_VERSION_MACRO}
   O3 statistics/moments statistics/summed_change)
 
-frag_library(trainer/study USES libfrag/operations trainer/report
-  LIBRARIES PkgConfig::RE2 TBB::tbb
-  DEFINITIONS ${FRAG_VERSION_MACRO})
-
-# LibTorch takes most of a second to load, so commands that compute are a program of their own,
+# LibTorch takes most of a second to load, so commands with networks are a program of their own,
 # which fragtrain starts.
 frag_program(fragtrain-learn trainer/commands HELPER
-  WITHOUT control job_watch main status
-  USES trainer/api trainer/federated trainer/study
+  WITHOUT control count job_watch main measure measure_main status study
+  USES trainer/api trainer/federated
   LIBRARIES frag_blas frag_gpus)
 frag_skip_unused(fragtrain-learn)
 if(FRAG_SANITIZE)
@@ -101,6 +112,7 @@ frag_program(fragtrain trainer/commands
   USES trainer/distributed)
 include(Outline)
 frag_embed_outline(fragtrain learn_outline fragtrain-learn)
+frag_embed_outline(fragtrain measure_outline fragtrain-measure)
 target_compile_definitions(fragtrain PRIVATE FRAG_LEARN_PATH="${learn_path}")
 
 set(units distributed/service)

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/cli/outline.h"
 
+#include <cstdio>
+
 #include "libfrag/base/text.h"
+#include "libfrag/cli/program.h"
 #include "libfrag/cli/spec.h"
 
 namespace frag::cli {
@@ -50,6 +53,12 @@ Json outline_of(const Command& program) {
     outline[command->name] = std::move(member);
   }
   return outline;
+}
+
+int run_helper(Command& program, int argc, char** argv) {
+  if (argc != 2 || std::string_view(argv[1]) != "--outline")
+    return run_program(program, argc, argv);
+  return std::puts(json_text(outline_of(program)).c_str()) == EOF ? 1 : 0;
 }
 
 bool asks_only_for_help(const std::vector<std::string>& arguments) {

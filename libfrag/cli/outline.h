@@ -15,6 +15,9 @@ namespace frag::cli {
 // An object with a member for each subcommand.
 Json outline_of(const Command& program);
 
+// As run_program(), but with the one argument --outline, it prints that outline instead.
+int run_helper(Command& program, int argc, char** argv);
+
 // True for `COMMAND --help`, `COMMAND -h`, `help COMMAND` and `--complete ...`, which an outline
 // can answer. `arguments` are the words after the program's name.
 bool asks_only_for_help(const std::vector<std::string>& arguments);

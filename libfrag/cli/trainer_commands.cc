@@ -68,17 +68,22 @@ Command& add_trainer_command(Command& program, const std::string& name, std::str
   return command;
 }
 
-void pass_on_trainer_commands(Command& program, const std::vector<std::string>& kept,
-                              const std::function<std::string()>& find_program) {
+void pass_on_trainer_commands(
+    Command& program, const std::vector<std::string>& kept,
+    const std::function<std::string(std::string_view command)>& find_program) {
   for (const TrainerCommand& one : kTrainerCommands) {
     if (!std::ranges::contains(kept, one.name))
-      add_trainer_command(program, std::string(one.name), "").pass_on(find_program);
+      add_trainer_command(program, std::string(one.name), "")
+          .pass_on(std::bind_front(find_program, one.name));
   }
 }
 
 void outline_trainer_commands(Command& program, const Json& outline) {
-  for (const auto& [name, member] : outline.items())
-    take_outline(add_trainer_command(program, name, member.at("example")), member);
+  for (const TrainerCommand& one : kTrainerCommands) {
+    const std::string name(one.name);
+    if (const auto member = outline.find(name); member != outline.end())
+      take_outline(add_trainer_command(program, name, member->at("example")), *member);
+  }
 }
 
 void group_training_commands(Command& program) {

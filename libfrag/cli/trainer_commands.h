@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The commands of fragtrain, for the three programs that offer them: frag passes them on to
-// fragtrain, and that passes those that compute on to fragtrain-learn. So only these wait for
-// LibTorch, which takes most of a second to load.
+// The commands of fragtrain, for the programs that offer them. frag passes them on to fragtrain,
+// which passes most on to fragtrain-measure or fragtrain-learn. Only the last waits for LibTorch,
+// which takes most of a second to load.
 #pragma once
 
 #include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "libfrag/base/json.h"
@@ -22,10 +23,11 @@ std::string name_of_trainer(int argc, char** argv);
 Command& add_trainer_command(Command& program, const std::string& name, std::string example);
 
 // Adds all commands but those in `kept` as commands of another program; see Command::pass_on().
-void pass_on_trainer_commands(Command& program, const std::vector<std::string>& kept,
-                              const std::function<std::string()>& find_program);
+void pass_on_trainer_commands(
+    Command& program, const std::vector<std::string>& kept,
+    const std::function<std::string(std::string_view command)>& find_program);
 
-// Adds the same commands from the outline of fragtrain-learn, for help and completion alone.
+// Adds the same commands from the outlines of those programs, for help and completion alone.
 void outline_trainer_commands(Command& program, const Json& outline);
 
 // The groups for training without auto, and on many machines.

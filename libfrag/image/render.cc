@@ -291,8 +291,11 @@ Box window_of_tile(std::int64_t width, std::int64_t height, const Angle& angle,
                    const TileFrame& frame) {
   const Places places(width, height, 16, angle, frame);
   const Reach reach = reach_of(places, frame.width, frame.height);
-  // Positions of 8-bit samples are rounded more coarsely, by less than 1/2048 pixel.
-  const std::int64_t slack = places.one() / 2048;
+  // Positions of 8-bit samples are rounded more coarsely, by less than 1/2048 pixel. A plain copy
+  // gets no slack, for which a slide would decode the eight blocks around an upright fragment.
+  const Place first = places.at(0, 0);
+  const bool is_plain = angle == Angle() && (first.x | first.y) % places.one() == 0;
+  const std::int64_t slack = is_plain ? 0 : places.one() / 2048;
   const auto pixel = [&](std::int64_t place, std::int64_t edge) {
     return std::clamp<std::int64_t>(place >> places.bits(), 0, edge - 1);
   };

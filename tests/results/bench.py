@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PROGRAMS = ("bin/frag", "libexec/libfrag/fragtrain-learn")
+PROGRAMS = ("bin/frag", "libexec/libfrag/fragtrain-learn", "libexec/libfrag/fragtrain-measure")
 
 
 def surroundings():

@@ -11,8 +11,8 @@
 
 #include "frag/model.h"
 #include "libfrag/weights/model_weights.h"
-#include "trainer/api/predict_run.h"
 #include "trainer/model/portable/portable.h"
+#include "trainer/prediction/predict_run.h"
 #include "trainer/report/report.h"
 
 namespace frag::trainer {

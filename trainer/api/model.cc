@@ -12,7 +12,6 @@
 #include "libfrag/base/privacy.h"
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/image_places.h"
-#include "libfrag/dataset/recipe/label_pattern.h"
 #include "libfrag/export/threads.h"
 #include "libfrag/report/table_output.h"
 #include "trainer/api/checked_call.h"
@@ -21,9 +20,8 @@
 #include "trainer/api/predictions.h"
 #include "trainer/api/public_verdict.h"
 #include "trainer/fit/run_folder.h"
-#include "trainer/model/objects/given_masks.h"
-#include "trainer/model/predict/region.h"
 #include "trainer/nn/compute.h"
+#include "trainer/prediction/mask_run.h"
 #include "trainer/report/figures.h"
 
 namespace frag {
@@ -61,13 +59,13 @@ std::string name_of_folder(const fs::path& model) {
 }
 
 void write_figures(const trainer::Report& facts, const fs::path& folder, ModelReport& report) {
-  std::vector<trainer::Figure> figures;
+  std::vector<Figure> figures;
   if (facts.verdict != nullptr) figures = draw_figures(*facts.verdict, facts.trial);
   if (figures.empty())
     return tell_note(
         "no plots were written; they need a dataset with three specimens in each class");
   std::set<std::string> written;
-  for (const trainer::Figure& figure : figures) {
+  for (const Figure& figure : figures) {
     write_output(folder / figure.name, figure.file());
     written.insert(figure.name);
     report.figures.emplace_back(folder / figure.name, figure.caption);
@@ -165,28 +163,8 @@ Predictions Model::predict_pixels(std::span<const NamedPixels> images,
 
 Predictions measure_masks(const std::vector<std::string>& places, const std::string& masks,
                           const PredictOptions& options) {
-  return with_errors_of_libfrag([&] {
-    if (const std::string problem = pattern_problem(masks); !problem.empty())
-      throw Error(Errc::usage, "<masks> "_spelled + problem);
-    if (!is_per_source(masks) && !trainer::names_outlines(masks) &&
-        (places.size() != 1 || fs::is_directory(places.front())))
-      throw Error(Errc::usage,
-                  "<masks> must name a file for each image, as in 'masks/{stem}.png'"_spelled);
-    if (!options.invitation.empty() || !options.part.empty() || options.probability_map ||
-        options.features || !options.separate.empty())
-      throw Error(
-          Errc::usage,
-          "given masks need no grid and no separation, and have no probabilities or features");
-    operations::Table(operations::Measuring{options, masks}).check();
-    trainer::GivenMasks given{masks, options.missing_masks == "empty"};
-    trainer::PixelClassifier stand_in = trainer::classifier_of_masks(places, given);
-    const std::string name = "masks",
-                      methods =
-                          "The objects were those of masks or outlines from another "
-                          "program, which libfrag " FRAG_VERSION " measured without testing them.";
-    return trainer::predict_pixels(name, stand_in, 0, {places, {}, name, {methods}, given},
-                                   options);
-  });
+  return with_errors_of_libfrag(
+      [&] { return trainer::measure_given_masks(places, masks, options); });
 }
 
 ModelEvaluation Model::evaluate(const std::vector<std::string>& places,

@@ -8,6 +8,7 @@
 #include "trainer/api/predictions.h"
 #include "trainer/auto/pixels/pixel_evaluation.h"
 #include "trainer/model/export/export.h"
+#include "trainer/model/pixels/box_maps.h"
 
 namespace frag::trainer {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-//
-// The two ways in which other machines compute the parts of a prediction.
+#include "trainer/api/predict_ahead.h"
+
 #include <algorithm>
 #include <atomic>
 
@@ -9,7 +9,6 @@
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/layout.h"
 #include "libfrag/export/pack_order.h"
-#include "trainer/api/predict_run.h"
 #include "trainer/grid/predicted_parts.h"
 #include "trainer/nn/compute.h"
 
@@ -50,12 +49,12 @@ void take_deciding_parts(KeptWork& kept, const Picture& picture, ImageParts& par
 }  // namespace
 
 // The loop that follows meets the same damage, and names the image.
-void PredictRun::compute_on_grid(const PredictReader& reader) {
-  KeptWork& kept = kept_.value();
-  const Computing how = computing();
+void ComputingAhead::compute_on_grid() {
+  KeptWork& kept = run_.kept_.value();
+  const Computing how = run_.computing();
   GridParcels::Task task{
       kept.key(), how.precision, how.options, {kept.results().original_of_copies()}};
-  for (const std::string& place : input_.places) {
+  for (const std::string& place : run_.input_.places) {
     task.key += std::filesystem::absolute(place).string();
     if (is_dataset_folder(place)) task.originals.emplace_back(place);
   }
@@ -65,16 +64,16 @@ void PredictRun::compute_on_grid(const PredictReader& reader) {
       throw Error(Errc::refused,
                   "images were withdrawn while this command ran; remove them, and start it again");
   };
-  Grid grid(options_.invitation, options_.workers_only);
-  GridParcels parcels(grid, how.model, card_, std::move(task));
-  PredictProgress progress("prepare", reader.files(), options_, way_.to_shorten);
+  Grid grid(run_.options_.invitation, run_.options_.workers_only);
+  GridParcels parcels(grid, *how.model, run_.card_, std::move(task));
+  PredictProgress progress("prepare", reader_.files(), run_.options_, run_.way_.to_shorten);
   const std::int64_t cores = grid.owner_computes() ? compute_threads() : grid.workers();
   const auto send = [&](std::span<const MissingPart> some) {
     throw_if_stopped();
     std::vector<Parcel> packed(some.size());
     std::vector<std::optional<ComputedPart>> results(some.size());
-    call_each(some.size(), how.model.is_shared(), [&](std::size_t i) {
-      attempt([&] { results[i] = some[i].parts->compute(some[i].number, &packed[i]); });
+    call_each(some.size(), how.model->is_shared(), [&](std::size_t i) {
+      PredictRun::attempt([&] { results[i] = some[i].parts->compute(some[i].number, &packed[i]); });
     });
     for (std::size_t i = 0; i < some.size(); ++i) {
       std::optional<ComputedPart>& own = results[i];
@@ -94,11 +93,11 @@ void PredictRun::compute_on_grid(const PredictReader& reader) {
     std::vector<std::shared_ptr<ImageParts>> parts(pictures.size());
     for (std::size_t i = 0; i < pictures.size(); ++i) {
       kept.keep(*sent.insert(pictures[i].marks).first, pictures[i].marks, {});
-      attempt([&] { parts[i] = work_on(pictures[i]).parts; });
+      PredictRun::attempt([&] { parts[i] = run_.work_on(pictures[i]).parts; });
     }
-    call_each(pictures.size(), how.model.is_shared(), [&](std::size_t i) {
+    call_each(pictures.size(), how.model->is_shared(), [&](std::size_t i) {
       if (parts[i] && grid.owner_computes() &&
-          attempt([&] { take_deciding_parts(kept, pictures[i], *parts[i]); }))
+          PredictRun::attempt([&] { take_deciding_parts(kept, pictures[i], *parts[i]); }))
         parts[i].reset();
     });
     std::vector<MissingPart> missing;
@@ -115,27 +114,27 @@ void PredictRun::compute_on_grid(const PredictReader& reader) {
     for (std::size_t first = 0; first < missing.size() && !grid.has_failed(); first += at_once)
       send(std::span(missing).subspan(first, std::min(at_once, missing.size() - first)));
   };
-  reader.read(&kept, {.take = send_all,
-                      .left_out = [](const auto&...) {},
-                      .file_done = [&] { progress.end_file(); },
-                      .take_kept = [](const auto&...) { return true; }});
+  reader_.read(&kept, {.take = send_all,
+                       .left_out = [](const auto&...) {},
+                       .file_done = [&] { progress.end_file(); },
+                       .take_kept = [](const auto&...) { return true; }});
   parcels.flush();
   grid.finish();
 }
 
 // Among many files, a small one belongs to one share, so that the others need not read it. The
 // parts of all other files are dealt out in turn.
-void PredictRun::compute_share(const PredictReader& reader) {
+void ComputingAhead::compute_share() {
   constexpr std::uint64_t kSmallFile = 32 << 20, kFilesOfShare = 4;
-  KeptWork& kept = kept_.value();
-  const PackPart share = parse_part(options_.part);
+  KeptWork& kept = run_.kept_.value();
+  const PackPart share = parse_part(run_.options_.part);
   const auto is_own = [&](std::size_t turn) { return turn % share.count + 1 == share.number; };
-  std::vector<std::atomic<bool>> is_whole(reader.files());
+  std::vector<std::atomic<bool>> is_whole(reader_.files());
   const auto wants = [&](std::size_t file, std::uint64_t bytes) {
     is_whole[file] = bytes < kSmallFile && is_whole.size() >= kFilesOfShare * share.count;
     return !is_whole[file] || is_own(file);
   };
-  PredictProgress progress("predict", reader.files(), options_, way_.to_shorten);
+  PredictProgress progress("predict", reader_.files(), run_.options_, run_.way_.to_shorten);
   std::map<std::size_t, std::size_t> pages;  // so far, by file
   std::uint64_t computed = 0;
   const auto compute_own = [&](std::span<const Picture> pictures) {
@@ -146,8 +145,8 @@ void PredictRun::compute_share(const PredictReader& reader) {
       const auto takes = [&](std::size_t part) {
         return is_whole[picture.file] || is_own(first + part);
       };
-      if (auto why =
-              attempt([&] { add_missing(kept, picture, work_on(picture).parts, missing, takes); }))
+      if (auto why = PredictRun::attempt(
+              [&] { add_missing(kept, picture, run_.work_on(picture).parts, missing, takes); }))
         damaged.emplace(picture.name, std::move(*why));
     }
     double seconds = 0;  // the whole files that follow are mostly those of other shares
@@ -156,10 +155,10 @@ void PredictRun::compute_share(const PredictReader& reader) {
                  static_cast<double>(is_whole[one.picture.file] ? share.count : 1);
     progress.announce(pictures, seconds, compute_threads());
     std::mutex mutex;  // guards `damaged` and `computed`
-    call_each(missing.size(), computing().model.is_shared(), [&](std::size_t i) {
+    call_each(missing.size(), run_.computing().model->is_shared(), [&](std::size_t i) {
       throw_if_stopped();
       const MissingPart& one = missing[i];
-      auto why = attempt(
+      auto why = PredictRun::attempt(
           [&] { kept.keep(one.key, one.picture.marks, one.parts->compute(one.number, nullptr)); });
       progress.advance(
           one.picture,
@@ -170,16 +169,16 @@ void PredictRun::compute_share(const PredictReader& reader) {
       if (why) damaged.emplace(one.picture.name, std::move(*why));
       if (!why) ++computed;
     });
-    for (const auto& [name, why] : damaged) leave_out(name, why);
+    for (const auto& [name, why] : damaged) run_.leave_out(name, why);
   };
-  reader.read(&kept, {.take = compute_own,
-                      .left_out = std::bind_front(&PredictRun::leave_out, this),
-                      .file_done = [&] { progress.end_file(); },
-                      .take_kept = [](const auto&...) { return true; },
-                      .wants = wants});
-  result_.summary = "part " + options_.part + " has added " + count_of(computed, "result") +
-                    " to " + kept.results().folder().string() +
-                    "; after all parts, the same command without <part> joins them"_spelled;
+  reader_.read(&kept, {.take = compute_own,
+                       .left_out = std::bind_front(&PredictRun::leave_out, &run_),
+                       .file_done = [&] { progress.end_file(); },
+                       .take_kept = [](const auto&...) { return true; },
+                       .wants = wants});
+  run_.result_.summary = "part " + run_.options_.part + " has added " +
+                         count_of(computed, "result") + " to " + kept.results().folder().string() +
+                         "; after all parts, the same command without <part> joins them"_spelled;
 }
 
 }  // namespace frag::trainer

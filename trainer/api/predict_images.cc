@@ -12,12 +12,13 @@
 #include "libfrag/image/render.h"
 #include "libfrag/report/table_output.h"
 #include "trainer/api/checked_call.h"
-#include "trainer/api/maps_in_memory.h"
+#include "trainer/api/predict_ahead.h"
 #include "trainer/api/predictions.h"
 #include "trainer/evaluation/verdict/verdict.h"
-#include "trainer/model/predict/picture_groups.h"
-#include "trainer/model/predict/prediction_table.h"
 #include "trainer/model/predict/viewing.h"
+#include "trainer/prediction/input/picture_groups.h"
+#include "trainer/prediction/output/maps_in_memory.h"
+#include "trainer/prediction/output/prediction_table.h"
 
 namespace frag::trainer {
 namespace {
@@ -113,8 +114,12 @@ class ImagePrediction final : public PredictRun {
     return options().views == 1 && model_.precision == Precision::full &&
            model_.classifier.network.feature_count() <= kMostKeptFeatures;
   }
+  void compute_ahead(const PredictReader& reader) override {
+    ComputingAhead(*this, reader).compute();
+  }
+
   Computing computing() override {
-    return {rows_,
+    return {&rows_,
             model_.precision,
             {{"symmetries", wanted_.symmetries}, {"features", wanted_.features}}};
   }

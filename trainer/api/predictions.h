@@ -5,8 +5,8 @@
 
 #include <string>
 
-#include "trainer/api/predict_run.h"
 #include "trainer/model/predict/predictor.h"
+#include "trainer/prediction/predict_run.h"
 
 namespace frag::trainer {
 

@@ -9,10 +9,10 @@
 #include "libfrag/base/shell_word.h"
 #include "libfrag/operations/tables.h"
 #include "trainer/api/checked_call.h"
-#include "trainer/api/kept_work.h"
 #include "trainer/api/public_verdict.h"
 #include "trainer/auto/automatic.h"
 #include "trainer/auto/prepare/model_folder.h"
+#include "trainer/prediction/kept_work.h"
 
 namespace frag::trainer {
 namespace {

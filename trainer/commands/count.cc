@@ -147,7 +147,7 @@ void add_count(cli::Command& program) {
       .default_text("as in predict");
   command.flag("--json", arguments->json, "Print JSON");
   cli::add_force_option(command);
-  set_action(command, [arguments] { run_count(*arguments); });
+  command.action([arguments] { run_count(*arguments); });
 }
 
 }  // namespace frag::trainer

@@ -7,7 +7,6 @@
 #include <cstdio>
 #include <cstdlib>
 #include <optional>
-#include <string_view>
 
 #include "libfrag/base/environment.h"
 #include "libfrag/base/error.h"
@@ -149,10 +148,7 @@ int main(int argc, char** argv) {
   frag::trainer::add_eval(program);
   frag::trainer::add_export(program);
   frag::trainer::add_predict(program);
-  frag::trainer::add_measure(program);
   frag::trainer::add_serve(program);
-  frag::trainer::add_count(program);
-  frag::trainer::add_study(program);
   frag::trainer::add_sort(program);
   frag::trainer::add_paint(program);
   frag::trainer::add_report(program);
@@ -166,9 +162,7 @@ int main(int argc, char** argv) {
   frag::trainer::add_site(program);
   frag::trainer::add_models(program);
   frag::trainer::add_doctor(program);
-  if (argc == 2 && std::string_view(argv[1]) == "--outline")
-    return std::puts(frag::json_text(frag::cli::outline_of(program)).c_str()) == EOF;
-  const int status = frag::cli::run_program(program, argc, argv);
+  const int status = frag::cli::run_helper(program, argc, argv);
 #ifndef FRAG_SANITIZED  // leaks are sought at a regular exit
   // LibTorch's destructors would take a fifth of a second to unregister its operators. So no object
   // with static storage may rely on its destructor.

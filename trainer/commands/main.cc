@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // fragtrain: trains, evaluates, and takes part in rounds. It runs `status` and `job` itself and
-// starts fragtrain-learn for subcommands that compute.
+// starts fragtrain-learn or fragtrain-measure for subcommands that compute.
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
@@ -20,6 +21,8 @@
 namespace frag {
 // One file, with what `fragtrain-learn --outline` printed during the build: see Outline.cmake.
 std::vector<http::WebFile> learn_outline();
+// The same for fragtrain-measure.
+std::vector<http::WebFile> measure_outline();
 }  // namespace frag
 
 namespace frag::trainer {
@@ -31,21 +34,31 @@ void make_openmp_wait_quietly() {
   if (std::getenv("GOMP_SPINCOUNT") == nullptr) ::setenv("OMP_WAIT_POLICY", "passive", 0);
 }
 
-// The path of fragtrain-learn, relative to this program both in the build and when installed.
-std::string prepare_learning_program() {
+// The path of the program that runs a command. It is relative to this program, both in the build
+// and when installed.
+std::string prepare_helper(std::string_view command) {
+  constexpr std::array kWithoutNetworks{"measure", "count", "study"};
   make_openmp_wait_quietly();
-  std::string program = (own_folder() / FRAG_LEARN_PATH).lexically_normal();
-  if (std::filesystem::exists(program)) return program;
-  throw Error(Errc::io, "cannot start " + program + "; install libfrag again, which includes it");
+  std::filesystem::path program = (own_folder() / FRAG_LEARN_PATH).lexically_normal();
+  if (std::ranges::contains(kWithoutNetworks, command))
+    program.replace_filename("fragtrain-measure");
+  if (exists(program)) return program;
+  throw Error(Errc::io,
+              "cannot start " + program.string() + "; install libfrag again, which includes it");
 }
 
 void add_learning_commands(cli::Command& program, const std::vector<std::string>& arguments) {
-  const Json outline =
-      cli::asks_only_for_help(arguments) ? parse_if_json(learn_outline().front().text) : Json();
-  if (outline.is_object()) {
+  Json outline = Json::object();
+  bool is_known = cli::asks_only_for_help(arguments);
+  for (const auto& files : {learn_outline(), measure_outline()}) {
+    const Json part = is_known ? parse_if_json(files.front().text) : Json();
+    is_known = part.is_object();
+    if (is_known) outline.update(part);
+  }
+  if (is_known) {
     cli::outline_trainer_commands(program, outline);
   } else {
-    cli::pass_on_trainer_commands(program, {"job", "status"}, prepare_learning_program);
+    cli::pass_on_trainer_commands(program, {"job", "status"}, prepare_helper);
   }
 }
 

@@ -37,7 +37,7 @@ void add_study(cli::Command& program) {
   command.main_options({"--output", "--specimen", "--condition", "--factor", "--table",
                         "--reference", "--paired", "--report", "--above"});
   cli::add_force_option(command);
-  set_action(command, [given] { print_study(*given); });
+  command.action([given] { print_study(*given); });
 }
 
 }  // namespace frag::trainer

@@ -11,7 +11,7 @@
 #include "libfrag/dataset/withdrawn.h"
 #include "trainer/data/views.h"
 #include "trainer/model/parts/feature_check.h"
-#include "trainer/model/parts/image_parts.h"
+#include "trainer/prediction/image_parts.h"
 
 namespace frag::trainer {
 namespace {

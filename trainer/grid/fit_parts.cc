@@ -10,7 +10,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/text.h"
 #include "trainer/grid/part_sizes.h"
-#include "trainer/model/parts/image_parts.h"
+#include "trainer/prediction/image_parts.h"
 
 namespace frag::trainer {
 namespace {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "trainer/grid/shared_work.h"
-#include "trainer/model/parts/image_parts.h"
+#include "trainer/prediction/image_parts.h"
 
 namespace frag::trainer {
 

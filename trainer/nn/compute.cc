@@ -17,9 +17,11 @@
 #include "trainer/data/settings/model_card.h"
 #include "trainer/data/settings/module_file.h"
 #include "trainer/nn/compute_impl.h"
+#include "trainer/nn/data_parallel/group.h"
 #include "trainer/nn/devices.h"
 #include "trainer/nn/kernels/processor.h"
 #include "trainer/nn/kernels/simd/token_loops.h"
+#include "trainer/nn/kernels/threads.h"
 
 namespace frag::trainer {
 namespace {
@@ -43,6 +45,18 @@ void set_autocast(at::DeviceType device, bool on) {
 #endif
 }
 
+// The ranks of a group must compute their batches in the same order.
+void on_each_thread_of_libtorch(const std::function<void()>& work) {
+  if (Group::current() != nullptr) return work();
+  const vectors::Threads threads = kernels::threads_of_libtorch();
+  threads.share(threads.count, [&work](std::int64_t /*first*/, std::int64_t /*end*/) { work(); });
+}
+
+[[gnu::constructor]] void compute_with_libtorch() {
+  set_compute_backend(
+      {at::get_num_threads, [] { return g_device.str(); }, on_each_thread_of_libtorch});
+}
+
 }  // namespace
 
 void set_compute_threads(int threads) {
@@ -53,10 +67,6 @@ void set_compute_threads(int threads) {
   if (const auto set =
           reinterpret_cast<SetThreads>(dlsym(RTLD_DEFAULT, "openblas_set_num_threads")))
     set(threads);
-}
-
-int compute_threads() {
-  return at::get_num_threads();
 }
 
 int spare_threads() {
@@ -72,10 +82,6 @@ void set_compute_device(const std::string& name, int turn) {
   at::globalContext().setAllowTF32CuDNN(false);
   at::globalContext().setAllowTF32CuBLAS(false);
   at::globalContext().setDeterministicCuDNN(true);
-}
-
-std::string compute_device() {
-  return g_device.str();
 }
 
 std::string reason_for_device() {

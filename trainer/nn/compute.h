@@ -7,6 +7,7 @@
 #include <string>
 
 #include "libfrag/settings/train_spec.h"
+#include "trainer/data/compute_threads.h"
 
 namespace frag::trainer {
 
@@ -14,7 +15,6 @@ struct ModelCard;
 
 // Sets the threads of LibTorch and its BLAS; 0: one per core.
 void set_compute_threads(int threads);
-int compute_threads();
 // Cores left for other work: all if a GPU computes, otherwise at least one.
 int spare_threads();
 
@@ -25,11 +25,9 @@ void keep_freed_memory();
 
 // Arguments and errors as choose_device() in devices.h.
 void set_compute_device(const std::string& name, int turn = 0);
-// "cpu" or "cuda:0".
-std::string compute_device();
 // "LibTorch finds no GPU"
 std::string reason_for_device();
-// Tells both as a result.
+// Tells the device and that reason as a result.
 void tell_device();
 
 // Resolves `automatic`: `mixed` if a built-in model computes on a processor that has bfloat16 in

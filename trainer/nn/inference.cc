@@ -94,24 +94,6 @@ void Network::side_by_side(std::size_t count, const std::function<void(std::size
   trainer::side_by_side(count, work);
 }
 
-void side_by_side(std::size_t count, const std::function<void(std::size_t)>& work) {
-  std::atomic<std::size_t> next = 0;
-  const auto take_calls = [&](std::int64_t /*first thread*/, std::int64_t /*end*/) {
-    try {
-      for (std::size_t i = next++; i < count; i = next++) work(i);
-    } catch (...) {
-      next = count;
-      throw;
-    }
-  };
-  // On LibTorch's own threads, because it and oneDNN start no more within them.
-  const vectors::Threads threads = kernels::threads_of_libtorch();
-  const bool shares =
-      std::cmp_greater_equal(count, std::min(threads.count, Network::kEnoughSideBySide)) &&
-      Group::current() == nullptr;
-  shares ? threads.share(threads.count, take_calls) : take_calls(0, 1);
-}
-
 std::vector<float> Network::view_features(const FragmentSet& set) {
   std::unique_lock lock(impl_->computing, std::defer_lock);
   if (!impl_->packed) lock.lock();
@@ -209,13 +191,6 @@ std::vector<float> Network::Impl::rows_of(const FragmentSet& set, std::uint8_t s
   if (!std::ranges::all_of(all, [](float one) { return std::isfinite(one); }))
     throw NoNumbers(kNotFinite);
   return all;
-}
-
-bool fills_threads(std::size_t images, std::int64_t pixels) {
-  constexpr std::int64_t kImagesOfThread = 16, kPixelsOfThread = std::int64_t{1} << 25;
-  const std::int64_t threads = compute_threads();
-  return threads == 1 || std::cmp_greater_equal(images, kImagesOfThread * threads) ||
-         pixels >= kPixelsOfThread * std::min(threads, Network::kEnoughSideBySide);
 }
 
 }  // namespace frag::trainer

@@ -19,6 +19,7 @@
 #include "libfrag/weights/model_weights.h"
 #include "trainer/data/batch.h"
 #include "trainer/data/fragment_set.h"
+#include "trainer/data/network_answers.h"
 #include "trainer/data/settings/model_card.h"
 #include "trainer/data/settings/module_file.h"
 #include "trainer/nn/compute.h"
@@ -80,18 +81,6 @@ std::int64_t stages_of(const ModelCard& card);
 
 // The names of the tensors that depend on the number of classes. A TorchScript module has none.
 std::set<std::string> head_tensors(const ModelCard& card);
-
-// The network's outputs are not finite: training it failed.
-class NoNumbers : public Error {
- public:
-  explicit NoNumbers(const std::string& message) : Error(Errc::bad_input, message) {}
-};
-
-// Where a network sees evidence for a class, in the resolution of its last maps.
-struct ActivationMaps {
-  std::int64_t edge = 0;      // 0: the model has no maps
-  std::vector<float> values;  // [fragments, edge, edge], at least 0
-};
 
 // What a network of pixels makes of an image.
 struct PixelAnswers {
@@ -194,10 +183,8 @@ class Network {
   // The same for a few views of an image, whose edge is any that input_near() gives. It computes no
   // more than these, so their last bits depend on their number.
   std::vector<float> view_features(const FragmentSet& set);
-  // Calls work(i) for each i below `count`, which may call view_features(). With as many calls as
-  // threads, or kEnoughSideBySide, each thread takes whole calls: the products of one image are too
-  // small to share. Returns when all have ended; after an exception, none begins.
-  static constexpr std::int64_t kEnoughSideBySide = 8;
+  // As the function of that name, for `work` that may call view_features(). Each thread takes whole
+  // calls, since the products of one image are too small to share.
   void side_by_side(std::size_t count, const std::function<void(std::size_t)>& work);
   // The edge nearest to `wanted` that the layers before the head can take.
   std::int64_t input_near(std::int64_t wanted) const { return trainer::input_near(card(), wanted); }
@@ -278,13 +265,6 @@ class Network {
   struct Impl;
   std::unique_ptr<Impl> impl_;
 };
-
-// Whether this many images, with these pixels in all, are enough for one call of
-// Network::side_by_side(). More would keep the threads a little busier, but need more memory.
-bool fills_threads(std::size_t images, std::int64_t pixels);
-
-// As Network::side_by_side(), for work that needs no network.
-void side_by_side(std::size_t count, const std::function<void(std::size_t)>& work);
 
 // The learned positions of a transformer, [from * from, width], for a grid of `to` * `to` patches.
 std::vector<float> resized_positions(std::vector<float> positions, std::int64_t from,

@@ -6,9 +6,9 @@
 
 #include "libfrag/base/formats/text_table.h"
 #include "libfrag/base/text.h"
+#include "libfrag/report/drawing.h"
 #include "libfrag/report/html.h"
 #include "trainer/evaluation/verdict/wording.h"
-#include "trainer/report/drawing.h"
 
 namespace frag::trainer {
 namespace {
@@ -107,10 +107,6 @@ Figure roc_figure(const Trial& trial, std::uint32_t label, const Estimate& area)
 }
 
 }  // namespace
-
-std::string Figure::file() const {
-  return R"(<svg xmlns="http://www.w3.org/2000/svg")" + svg.substr(svg.find(' ')) + "\n";
-}
 
 std::vector<Figure> draw_figures(const Verdict& verdict, const Trial* trial) {
   std::vector<Figure> figures;

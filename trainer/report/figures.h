@@ -6,19 +6,12 @@
 #include <string>
 #include <vector>
 
+#include "libfrag/report/drawing.h"
 #include "trainer/evaluation/verdict/verdict.h"
 
 namespace frag::trainer {
 
 inline constexpr std::size_t kMostMatrixClasses = 40, kMostCurves = 24;
-
-struct Figure {
-  std::string name;     // of its file: "confusion.svg", "roc-1.svg"
-  std::string caption;  // plain text
-  std::string svg;      // as an element of a page
-
-  std::string file() const;
-};
 
 // The confusion matrix, unless there are more than kMostMatrixClasses. With `trial`, the ROC curves
 // of up to kMostCurves classes with the least area, numbered from 1 as in the card. None if the

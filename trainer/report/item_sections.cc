@@ -9,8 +9,8 @@
 #include "trainer/evaluation/metrics/members.h"
 #include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/verdict/wording.h"
+#include "trainer/prediction/output/thumbnail.h"
 #include "trainer/report/run_sections.h"
-#include "trainer/report/thumbnail.h"
 
 namespace frag::trainer {
 namespace {

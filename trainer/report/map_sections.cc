@@ -9,7 +9,7 @@
 #include "trainer/evaluation/verdict/map_measures.h"
 #include "trainer/evaluation/verdict/object_measures.h"
 #include "trainer/evaluation/verdict/wording.h"
-#include "trainer/model/predict/class_map.h"
+#include "trainer/prediction/output/class_map.h"
 #include "trainer/report/run_sections.h"
 
 namespace frag::trainer {

@@ -7,10 +7,10 @@
 #include "libfrag/base/text.h"
 #include "libfrag/report/html.h"
 #include "trainer/evaluation/verdict/wording.h"
-#include "trainer/model/predict/class_map.h"
+#include "trainer/prediction/output/class_map.h"
+#include "trainer/prediction/output/thumbnail.h"
 #include "trainer/report/charts.h"
 #include "trainer/report/run_sections.h"
-#include "trainer/report/thumbnail.h"
 
 namespace frag::trainer {
 namespace {

@@ -17,7 +17,7 @@
 #include "libfrag/labels/tables/table_cells.h"
 #include "trainer/evaluation/metrics/shares.h"
 #include "trainer/evaluation/point_count/point_table.h"
-#include "trainer/model/predict/point_sheet.h"
+#include "trainer/prediction/output/point_sheet.h"
 #include "trainer/study/correction.h"
 
 namespace frag::trainer::studies {

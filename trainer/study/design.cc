@@ -13,7 +13,7 @@
 #include "libfrag/dataset/user_record.h"
 #include "trainer/data/input_match.h"
 #include "trainer/evaluation/verdict/findings.h"
-#include "trainer/model/predict/prediction.h"
+#include "trainer/prediction/prediction.h"
 #include "trainer/study/assignment.h"
 #include "trainer/study/comparing.h"
 #include "trainer/study/factors.h"

@@ -12,7 +12,7 @@
 #include "libfrag/image/convert.h"
 #include "libfrag/image/part.h"
 #include "libfrag/image/resize.h"
-#include "trainer/model/predict/class_map.h"
+#include "trainer/prediction/output/class_map.h"
 #include "trainer/study/wording.h"
 
 namespace frag::trainer::studies {

@@ -14,7 +14,7 @@
 #include "trainer/evaluation/verdict/object_measures.h"
 #include "trainer/evaluation/verdict/verdict.h"
 #include "trainer/evaluation/verdict/wording.h"
-#include "trainer/model/predict/prediction.h"
+#include "trainer/prediction/prediction.h"
 
 namespace frag::trainer::studies {
 

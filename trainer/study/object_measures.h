@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "trainer/model/objects/object_table.h"
+#include "trainer/prediction/objects/object_table.h"
 #include "trainer/study/object_names.h"
 
 namespace frag::trainer::studies {

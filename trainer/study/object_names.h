@@ -8,7 +8,7 @@
 #include <string>
 
 #include "libfrag/operations/study_options.h"
-#include "trainer/model/objects/object_table.h"
+#include "trainer/prediction/objects/object_table.h"
 
 namespace frag::trainer::studies {
 

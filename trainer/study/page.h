@@ -4,7 +4,7 @@
 #pragma once
 
 #include "libfrag/base/events.h"
-#include "trainer/report/figures.h"
+#include "libfrag/report/drawing.h"
 #include "trainer/study/figure.h"
 #include "trainer/study/study.h"
 

@@ -8,7 +8,7 @@
 
 #include "libfrag/base/formats/csv_text.h"
 #include "libfrag/base/formats/text_table.h"
-#include "trainer/report/drawing.h"
+#include "libfrag/report/drawing.h"
 #include "trainer/study/wording.h"
 
 namespace frag::trainer::studies {

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "trainer/report/figures.h"
+#include "libfrag/report/drawing.h"
 #include "trainer/study/study.h"
 #include "trainer/study/wording.h"
 

@@ -16,7 +16,7 @@
 #include "libfrag/operations/study_options.h"
 #include "trainer/evaluation/metrics/region_sizes.h"
 #include "trainer/evaluation/point_count/point_count.h"
-#include "trainer/model/predict/result_folder.h"
+#include "trainer/prediction/output/result_folder.h"
 #include "trainer/study/object_measures.h"
 #include "trainer/study/statistics.h"
 

@@ -10,8 +10,8 @@
 #include "trainer/fit/cross_validation.h"
 #include "trainer/fit/run_folder.h"
 #include "trainer/model/predict/measuring.h"
-#include "trainer/model/predict/open_pictures.h"
 #include "trainer/model/predict/predictor.h"
+#include "trainer/prediction/input/open_pictures.h"
 
 using namespace frag;
 using namespace frag::trainer;

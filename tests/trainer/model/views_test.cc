@@ -9,7 +9,7 @@
 
 #include "libfrag/base/random.h"
 #include "tests/support/support.h"
-#include "trainer/model/predict/picture.h"
+#include "trainer/prediction/input/picture.h"
 
 using namespace frag;
 using namespace frag::trainer;

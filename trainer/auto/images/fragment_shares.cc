@@ -13,7 +13,7 @@
 #include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/verdict/map_measures.h"
 #include "trainer/evaluation/verdict/wording.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 namespace {

@@ -15,8 +15,8 @@
 #include "libfrag/image/objects/watershed.h"
 #include "trainer/auto/pixels/pixel_card.h"
 #include "trainer/auto/prepare/items.h"
-#include "trainer/model/pixels/pixel_map.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/model/pixels/pixel_mapping.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 namespace {

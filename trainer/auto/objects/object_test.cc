@@ -10,8 +10,8 @@
 
 #include "trainer/auto/pixels/network/mapped_windows.h"
 #include "trainer/auto/plan/rules.h"
-#include "trainer/model/objects/separation.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/prediction/objects/separation.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 namespace {

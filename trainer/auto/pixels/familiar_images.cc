@@ -10,7 +10,7 @@
 #include "libfrag/base/scattered.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/resize.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 namespace {

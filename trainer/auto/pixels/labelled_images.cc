@@ -11,9 +11,9 @@
 #include "libfrag/base/text.h"
 #include "trainer/auto/plan/rules.h"
 #include "trainer/auto/prepare/items.h"
-#include "trainer/model/predict/dataset_pictures.h"
 #include "trainer/model/predict/predictor.h"
-#include "trainer/model/predict/read_ahead.h"
+#include "trainer/prediction/input/dataset_pictures.h"
+#include "trainer/prediction/input/read_ahead.h"
 
 namespace frag::trainer {
 

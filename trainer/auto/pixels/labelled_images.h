@@ -10,7 +10,7 @@
 
 #include "libfrag/image/objects/object_map.h"
 #include "trainer/auto/prepare/preparing_types.h"
-#include "trainer/model/predict/picture.h"
+#include "trainer/prediction/input/picture.h"
 
 namespace frag::trainer {
 

@@ -16,7 +16,7 @@
 #include "trainer/data/data_card.h"
 #include "trainer/data/training_files.h"
 #include "trainer/encoders/embedding/embed.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 namespace {

@@ -9,7 +9,7 @@
 #include "libfrag/labels/image_table.h"
 #include "trainer/auto/prepare/items.h"
 #include "trainer/auto/task/test_images.h"
-#include "trainer/model/pixels/pixel_map.h"
+#include "trainer/model/pixels/pixel_mapping.h"
 #include "trainer/model/predict/leak_warning.h"
 
 namespace frag::trainer {

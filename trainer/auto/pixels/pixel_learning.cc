@@ -20,8 +20,8 @@
 #include "trainer/auto/plan/rules.h"
 #include "trainer/evaluation/verdict/wording.h"
 #include "trainer/model/pixels/class_looks.h"
-#include "trainer/model/pixels/pixel_map.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/model/pixels/pixel_mapping.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 namespace {

@@ -12,10 +12,10 @@
 #include "libfrag/report/on_screen.h"
 #include "trainer/evaluation/trials.h"
 #include "trainer/evaluation/verdict/wording.h"
-#include "trainer/model/objects/separation.h"
-#include "trainer/model/pixels/pixel_map.h"
-#include "trainer/model/pixels/planes.h"
-#include "trainer/model/predict/prediction.h"
+#include "trainer/model/pixels/pixel_mapping.h"
+#include "trainer/prediction/objects/separation.h"
+#include "trainer/prediction/planes.h"
+#include "trainer/prediction/prediction.h"
 
 namespace frag::trainer {
 

@@ -7,8 +7,8 @@
 
 #include "libfrag/base/stop.h"
 #include "libfrag/image/part.h"
-#include "trainer/model/parts/image_parts.h"
 #include "trainer/model/pixels/filter_scales.h"
+#include "trainer/prediction/image_parts.h"
 
 namespace frag::trainer {
 namespace {

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <optional>
 
-#include "trainer/model/objects/separation.h"
 #include "trainer/model/parts/even_area.h"
 #include "trainer/model/pixels/pixel_parcels.h"
+#include "trainer/prediction/objects/separation.h"
 
 namespace frag::trainer {
 namespace {

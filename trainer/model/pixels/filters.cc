@@ -13,7 +13,7 @@
 #include "libfrag/image/mat.h"
 #include "trainer/data/settings/model_card.h"
 #include "trainer/model/pixels/filter_scales.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "libfrag/dataset/source_cache.h"
 #include "libfrag/image/geometry/box.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 

@@ -14,8 +14,8 @@
 #include "libfrag/image/objects/watershed.h"
 #include "libfrag/image/resize.h"
 #include "trainer/data/fragment_set.h"
-#include "trainer/model/pixels/planes.h"
 #include "trainer/nn/models/unet_shape.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 namespace {

@@ -11,8 +11,8 @@
 
 #include "libfrag/dataset/source_cache.h"
 #include "trainer/model/pixels/mapped_tile.h"
-#include "trainer/model/pixels/planes.h"
 #include "trainer/nn/network.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 

@@ -9,7 +9,7 @@
 #include "libfrag/base/stop.h"
 #include "libfrag/image/mat.h"
 #include "trainer/model/heads/perceptron.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 namespace {

@@ -12,12 +12,12 @@
 
 #include "libfrag/dataset/source_cache.h"
 #include "trainer/model/heads/view_head.h"
-#include "trainer/model/pixels/planes.h"
 #include "trainer/nn/network.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 
-inline constexpr std::int64_t kPatchTile = 224, kPatchGrid = 16, kPatchComponents = 48;
+inline constexpr std::int64_t kPatchGrid = 16, kPatchComponents = 48;
 
 struct PatchScale {
   std::int64_t factor = 1;           // a fragment has kPatchTile times this many pixels per edge

@@ -163,31 +163,6 @@ void PixelClassifier::pack(std::optional<Precision> precision) {
   if (network) packed_in = network->pack(precision);
 }
 
-bool PixelClassifier::writes_masks() const {
-  return std::ranges::all_of(card.classes, [&](const std::string& name) {
-    return labels.values.contains(name) &&
-           labels.values.at(name).single().value_or(kLargeMaskValue) < kLargeMaskValue;
-  });
-}
-
-std::vector<PaletteEntry> PixelClassifier::palette() const {
-  const bool are_greys = std::ranges::none_of(
-      labels.values, [](const auto& one) { return one.second.names_colours(); });
-  const bool as_masks = writes_masks();
-  const std::vector<Colour> colours = class_colours(card);
-  std::vector<PaletteEntry> entries;
-  for (const std::string& name : card.classes) {
-    PaletteEntry entry{static_cast<std::uint8_t>(entries.size()), colours[entries.size()]};
-    const auto byte = [&](int shift) {
-      return static_cast<std::uint8_t>(labels.values.at(name).single().value_or(0) >> shift);
-    };
-    if (as_masks && are_greys) entry.number = byte(0);
-    if (as_masks && !are_greys) entry.colour = {byte(16), byte(8), byte(0)};
-    entries.push_back(entry);
-  }
-  return entries;
-}
-
 std::string PixelClassifier::weights() const {
   rounds::ModelWeights all = network   ? network->numbers()
                              : encoder ? encoder->numbers()
@@ -233,11 +208,6 @@ std::string PixelClassifier::weights() const {
   for (std::size_t i = 0; i < head.layers.size(); ++i)
     put_layer(all, layer_name(i), head.layers[i]);
   return rounds::write_weights(all);
-}
-
-void forget_tiles(ModelCard& card) {
-  card.recipe = with_tiles_for_pixels(card.recipe.value());
-  card.fragment = card.recipe->tile = kPatchTile;
 }
 
 PixelClassifier pixel_classifier_of(Network network) {

@@ -17,6 +17,7 @@
 #include "trainer/model/pixels/patch_map.h"
 #include "trainer/model/pixels/pixel_familiarity.h"
 #include "trainer/nn/models/unet_shape.h"
+#include "trainer/prediction/pixel_map.h"
 
 namespace frag::trainer {
 
@@ -41,16 +42,10 @@ struct PixelClassifier {
   // As Network::pack(), for whichever network it has.
   void pack(std::optional<Precision> precision);
   Precision packed_in = Precision::full;
-  // Whether the palette has the numbers or colours of the training masks. Else it counts the
-  // classes.
-  bool writes_masks() const;
-  std::vector<PaletteEntry> palette() const;
+  std::vector<PaletteEntry> palette() const { return palette_of(card, labels); }
   // A complete safetensors file.
   std::string weights() const;
 };
-
-// Fragments are not classified, but a dataset's small ones would cost a slide time and memory.
-void forget_tiles(ModelCard& card);
 
 PixelClassifier pixel_classifier_of(Network network);
 // Whether the weights with that card are those of a PixelClassifier.

@@ -2,6 +2,9 @@
 #include "trainer/model/pixels/pixel_familiarity.h"
 
 #include <algorithm>
+#include <array>
+#include <bitset>
+#include <cmath>
 #include <iterator>
 #include <opencv2/core.hpp>
 
@@ -13,21 +16,77 @@ namespace {
 constexpr int kCellsOfEdge = 8;
 constexpr int kLeastCells = 4;  // fewer may be a speck of dust
 
-// The cells that one class fills alone.
-std::map<std::uint8_t, std::vector<cv::Rect>> cells_by_class(const cv::Mat& classes) {
+constexpr int kCellsOfBlock = kCellsOfEdge * kCellsOfEdge;
+using Cells = std::bitset<kCellsOfBlock>;  // of a block, row by row
+
+cv::Rect cell_of_block(const cv::Size& block, int number) {
   const auto corner = [&](int column, int row) {
-    return cv::Point(column * classes.cols / kCellsOfEdge, row * classes.rows / kCellsOfEdge);
+    return cv::Point(column * block.width / kCellsOfEdge, row * block.height / kCellsOfEdge);
   };
-  std::map<std::uint8_t, std::vector<cv::Rect>> cells;
-  for (int i = 0; i < kCellsOfEdge * kCellsOfEdge; ++i) {
-    const int column = i % kCellsOfEdge, row = i / kCellsOfEdge;
-    const cv::Rect cell(corner(column, row), corner(column + 1, row + 1));
+  const int column = number % kCellsOfEdge, row = number / kCellsOfEdge;
+  return {corner(column, row), corner(column + 1, row + 1)};
+}
+
+// The cells that one class fills alone.
+std::map<std::uint8_t, Cells> cells_by_class(const cv::Mat& classes) {
+  std::map<std::uint8_t, Cells> cells;
+  for (int i = 0; i < kCellsOfBlock; ++i) {
+    const cv::Rect cell = cell_of_block(classes.size(), i);
     double lowest = 0, highest = 1;
     if (!cell.empty()) cv::minMaxLoc(classes(cell), &lowest, &highest);
-    if (lowest == highest) cells[static_cast<std::uint8_t>(lowest)].push_back(cell);
+    if (lowest == highest) cells[static_cast<std::uint8_t>(lowest)].set(i);
   }
   return cells;
 }
+
+// The sums of the features in each cell of a block, from which any set of cells is described.
+class CellSums {
+ public:
+  explicit CellSums(const cv::Size& block) : block_(block) {}
+
+  // It adds up columns first, which the compiler turns into vector code.
+  void add_feature(const float* corner, std::int64_t row_step) {
+    std::array<cv::Vec2d, kCellsOfBlock>& own = features_.emplace_back();
+    std::vector<double> sums, squares;
+    for (int i = 0; i < kCellsOfBlock; ++i) {
+      const cv::Rect cell = cell_of_block(block_, i);
+      if (i % kCellsOfEdge == 0) {
+        sums.assign(block_.width, 0);
+        squares.assign(block_.width, 0);
+        for (int y = cell.y; y < cell.br().y; ++y) {
+          const float* row = corner + y * row_step;
+          for (std::size_t x = 0; x < sums.size(); ++x) {
+            sums[x] += row[x];
+            squares[x] += double{row[x]} * row[x];
+          }
+        }
+      }
+      for (int x = cell.x; x < cell.br().x; ++x) own[i] += cv::Vec2d(sums[x], squares[x]);
+    }
+  }
+
+  // The mean and the deviation of each feature in these cells.
+  BlockPart describe(const Cells& cells) const {
+    BlockPart part{.cells = static_cast<int>(cells.count())};
+    if (part.cells < kLeastCells) return part;
+    double pixels = 0;
+    for (int i = 0; i < kCellsOfBlock; ++i)
+      pixels += cells[i] ? cell_of_block(block_, i).area() : 0;
+    for (const auto& feature : features_) {
+      cv::Vec2d mean;
+      for (int i = 0; i < kCellsOfBlock; ++i) mean += cells[i] ? feature[i] : cv::Vec2d();
+      mean /= std::max(1.0, pixels);
+      const double deviation = std::sqrt(std::max(0.0, mean[1] - mean[0] * mean[0]));
+      part.row.insert(part.row.end(), {static_cast<float>(mean[0]), static_cast<float>(deviation)});
+    }
+    return part;
+  }
+
+ private:
+  const cv::Size block_;
+  std::vector<std::array<cv::Vec2d, kCellsOfBlock>>
+      features_;  // of the values, and of their squares
+};
 
 // 0 without any cell.
 double median_by_cells(std::vector<JudgedBlock::Part> parts) {
@@ -92,26 +151,14 @@ std::vector<DescribedBlock> describe_blocks(std::size_t features, std::span<cons
     const cv::Rect own(static_cast<int>(i % columns * box.width / columns),
                        static_cast<int>(i / columns * box.height / rows),
                        static_cast<int>(box.width / columns), static_cast<int>(box.height / rows));
-    const auto describe = [&](const cv::Mat& counted, int cells) {
-      BlockPart part{.cells = cells};
-      for (std::size_t filter = 0; filter < features && cells >= kLeastCells; ++filter) {
-        const cv::Mat plane(static_cast<int>(known.height), static_cast<int>(known.width), CV_32F,
-                            const_cast<float*>(&planes[filter * size]));  // NOLINT: only read
-        cv::Scalar mean, deviation;
-        cv::meanStdDev(plane(own + corner), mean, deviation, counted);
-        part.row.insert(part.row.end(),
-                        {static_cast<float>(mean[0]), static_cast<float>(deviation[0])});
-      }
-      return part;
-    };
-    blocks.push_back({describe({}, kCellsOfEdge * kCellsOfEdge)});
+    const cv::Point first = own.tl() + corner;
+    CellSums sums(own.size());
+    for (std::size_t feature = 0; feature < features; ++feature)
+      sums.add_feature(&planes[feature * size] + first.y * known.width + first.x, known.width);
+    blocks.push_back({sums.describe(~Cells())});
     if (classes == nullptr) continue;
-    for (const auto& [number, cells] : cells_by_class(as_mat(*classes)(own))) {
-      cv::Mat counted(own.size(), CV_8U, cv::Scalar(1));
-      for (const cv::Rect& cell : cells) counted(cell) = 0;
-      blocks.back().without[number] =
-          describe(counted, kCellsOfEdge * kCellsOfEdge - static_cast<int>(cells.size()));
-    }
+    for (const auto& [number, cells] : cells_by_class(as_mat(*classes)(own)))
+      blocks.back().without[number] = sums.describe(~cells);
   }
   return blocks;
 }

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "libfrag/image/label_image.h"
-#include "trainer/model/parts/image_parts.h"
 #include "trainer/model/pixels/box_maps.h"
+#include "trainer/prediction/image_parts.h"
 
 namespace frag::trainer {
 

@@ -10,15 +10,15 @@
 #include "trainer/data/views.h"
 #include "trainer/model/export/onnx/layers.h"
 #include "trainer/model/export/program_script.h"
-#include "trainer/model/objects/separation.h"
 #include "trainer/model/pixels/network_tiles.h"
-#include "trainer/model/pixels/pixel_map.h"
+#include "trainer/model/pixels/pixel_mapping.h"
 #include "trainer/model/portable/input.h"
 #include "trainer/model/portable/levels.h"
 #include "trainer/model/portable/programs.h"
 #include "trainer/model/portable/sample.h"
 #include "trainer/model/portable/usage.h"
 #include "trainer/model/predict/predictor.h"
+#include "trainer/prediction/objects/separation.h"
 
 namespace frag::trainer {
 namespace {

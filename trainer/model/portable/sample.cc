@@ -8,7 +8,7 @@
 #include "libfrag/base/option_names.h"
 #include "libfrag/image/encode_tiff.h"
 #include "libfrag/image/synth.h"
-#include "trainer/model/predict/page_cutter.h"
+#include "trainer/prediction/input/page_cutter.h"
 
 namespace frag::trainer::portable {
 namespace {

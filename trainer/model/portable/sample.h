@@ -7,7 +7,7 @@
 
 #include "trainer/model/classifier.h"
 #include "trainer/model/portable/request.h"
-#include "trainer/model/predict/picture.h"
+#include "trainer/prediction/input/picture.h"
 
 namespace frag::trainer::portable {
 

@@ -16,11 +16,11 @@
 #include "trainer/evaluation/metrics/members.h"
 #include "trainer/evaluation/metrics/neighbours.h"
 #include "trainer/evaluation/trials.h"
-#include "trainer/model/predict/dataset_pictures.h"
 #include "trainer/model/predict/leak_warning.h"
 #include "trainer/model/predict/predictor.h"
-#include "trainer/model/predict/read_ahead.h"
-#include "trainer/model/predict/remark_list.h"
+#include "trainer/prediction/input/dataset_pictures.h"
+#include "trainer/prediction/input/read_ahead.h"
+#include "trainer/prediction/output/remark_list.h"
 
 namespace frag::trainer {
 namespace {

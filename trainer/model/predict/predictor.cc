@@ -11,8 +11,8 @@
 #include "trainer/data/views.h"
 #include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/evaluation/verdict/verdict.h"
-#include "trainer/model/predict/region.h"
 #include "trainer/model/predict/viewing.h"
+#include "trainer/prediction/input/region.h"
 
 namespace frag::trainer {
 namespace {
@@ -63,25 +63,6 @@ ActivationMaps without_padding(const ActivationMaps& maps, const Tiling& image) 
 }
 
 }  // namespace
-
-PictureRules rules_of(const ModelCard& card) {
-  PictureRules rules{.recipe = card.recipe.value_or(Recipe()),
-                     .decoder = card.decoder,
-                     .trained = facts_of(card),
-                     .for_views = !card.views.empty()};
-  if (rules.trained.recipe) return rules;
-  if (!card.recipe) rules.recipe.bits = card.bits;
-  if (!card.recipe && card.fragment > 0) rules.recipe.tile = card.fragment;
-  if (!card.recipe && card.fragment == 0) {
-    rules.recipe.fit = frag::Fit::whole;
-    rules.recipe.angles = "0";
-  }
-  tell_warning("the weights do not record how their fragments were cut; cutting images into " +
-               (card.fragment == 0 ? "one fragment each"
-                                   : "fragments of " + std::to_string(card.fragment) + " px") +
-               ". If that is wrong, cut them with frag cut and give the dataset");
-  return rules;
-}
 
 void Viewed::append(const Viewed& more) {
   scales.resize(more.scales.size());

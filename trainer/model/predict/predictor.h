@@ -16,12 +16,9 @@
 #include "trainer/encoders/embedding/feature_keeper.h"
 #include "trainer/evaluation/verdict/findings.h"
 #include "trainer/model/classifier.h"
-#include "trainer/model/predict/prediction.h"
+#include "trainer/prediction/prediction.h"
 
 namespace frag::trainer {
-
-// How every command prepares images for that card. A guess is told as a warning.
-PictureRules rules_of(const ModelCard& card);
 
 // What the classifier made of the views of one or several images.
 struct Viewed {

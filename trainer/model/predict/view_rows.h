@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "trainer/model/classifier.h"
-#include "trainer/model/parts/image_parts.h"
+#include "trainer/prediction/image_parts.h"
 
 namespace frag::trainer {
 

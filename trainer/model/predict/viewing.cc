@@ -17,7 +17,7 @@
 #include "trainer/data/views.h"
 #include "trainer/evaluation/metrics/probabilities.h"
 #include "trainer/model/parts/even_area.h"
-#include "trainer/model/predict/region.h"
+#include "trainer/prediction/input/region.h"
 
 namespace frag::trainer {
 namespace {

@@ -11,9 +11,9 @@
 #include "libfrag/image/formats/read.h"
 #include "libfrag/image/resize.h"
 #include "tests/support/support.h"
-#include "trainer/model/pixels/pixel_map.h"
+#include "trainer/model/pixels/pixel_mapping.h"
 #include "trainer/model/pixels/pixel_parcels.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/prediction/planes.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/model/pixels/pixel_map.h"
+#include "trainer/model/pixels/pixel_mapping.h"
 
 #include <algorithm>
 #include <array>
@@ -9,7 +9,7 @@
 #include "libfrag/image/formats/read.h"
 #include "libfrag/image/part.h"
 #include "tests/support/support.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/prediction/planes.h"
 
 using namespace frag;
 using namespace frag::trainer;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/model/predict/class_outlines.h"
+#include "trainer/prediction/output/class_outlines.h"
 
 #include <catch2/catch.hpp>
 #include <string>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/model/predict/picture_groups.h"
+#include "trainer/prediction/input/picture_groups.h"
 
 #include <catch2/catch.hpp>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/model/predict/picture.h"
+#include "trainer/prediction/input/picture.h"
 
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/folder.h"
@@ -9,7 +9,7 @@
 #include "libfrag/ingest/cut/cut.h"
 #include "tests/support/support.h"
 #include "trainer/data/settings/model_card.h"
-#include "trainer/model/predict/open_pictures.h"
+#include "trainer/prediction/input/open_pictures.h"
 
 using namespace frag;
 using namespace frag::trainer;

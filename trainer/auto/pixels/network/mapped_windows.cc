@@ -11,8 +11,8 @@
 #include "trainer/auto/pixels/familiar_images.h"
 #include "trainer/auto/plan/rules.h"
 #include "trainer/model/pixels/class_looks.h"
-#include "trainer/model/pixels/planes.h"
 #include "trainer/nn/models/unet_shape.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "trainer/auto/pixels/network/mapped_windows.h"
-#include "trainer/model/pixels/planes.h"
+#include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
 namespace {

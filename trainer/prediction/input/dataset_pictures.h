@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The sources of a dataset as images to classify.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "trainer/prediction/input/picture.h"
+
+namespace frag::trainer {
+
+// As open_pictures() for a dataset; `place` names it in messages.
+std::unique_ptr<PictureSource> open_dataset_pictures(std::shared_ptr<const SourceStore> store,
+                                                     const std::string& place,
+                                                     const PictureRules& rules);
+
+// Whether it would remove one of these differences of a sample of the dataset.
+bool is_cut_again(const Catalog& catalog, const InputFacts& trained, const InputFacts& given,
+                  const std::vector<Difference>& differences);
+
+}  // namespace frag::trainer

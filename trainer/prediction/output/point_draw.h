@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// Draws the points of a count while the images pass by: each is any of their pixels with equal
+// chance, independently of the others. The same images and seed give the same points.
+#pragma once
+
+#include <cstddef>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "libfrag/base/random.h"
+#include "trainer/evaluation/point_count/point_record.h"
+#include "trainer/prediction/input/picture.h"
+#include "trainer/prediction/output/area_table.h"
+#include "trainer/prediction/pixel_map.h"
+
+namespace frag::trainer {
+
+class PointDraw {
+ public:
+  // Errc::usage if the table exists: it may hold a person's work.
+  PointDraw(std::filesystem::path table, std::vector<std::string> classes, std::int64_t shrink,
+            std::size_t count, std::uint64_t seed, std::vector<std::string> left_out);
+
+  void add(const Picture& picture, const PixelMap& map);
+  // Writes the table, its record and a page that shows each point. At least one image was added.
+  void write();
+
+ private:
+  const std::filesystem::path table_;
+  const std::int64_t shrink_;  // as for picture_of_point()
+  PointRecord record_;
+  std::vector<std::string> pictures_;  // per point, as HTML
+  ClassAreas areas_;
+  SplitMix64 random_;
+};
+
+}  // namespace frag::trainer
