@@ -4,6 +4,7 @@
 // commands that train and classify on to fragtrain.
 #include <optional>
 
+#include "libfrag/base/freed_memory.h"
 #include "libfrag/base/programs.h"
 #include "libfrag/cli/program.h"
 #include "libfrag/cli/trainer_commands.h"
@@ -11,6 +12,7 @@
 #include "tools/commands.h"
 
 int main(int argc, char** argv) {
+  frag::keep_freed_bytes();
   frag::cli::Command program(
       "frag",
       "Classify micrographs and slides, map their areas and count their cells. Cut images into "

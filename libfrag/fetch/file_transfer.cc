@@ -157,6 +157,7 @@ std::set<std::size_t> FileTransfer::pull_in_pieces(const WantedBytes& wanted, st
   std::atomic<bool> abandoned{false};
   const auto pull_piece = [&](const WantedBytes& piece) {
     std::string bytes;
+    bytes.reserve(piece.range.count);
     auto givers = pull_all(
         piece, 0, [&bytes](std::string_view some) { bytes += some; },
         [&] { return abandoned || over(cancelled); });

@@ -2,6 +2,8 @@
 #include "libfrag/image/label_image.h"
 
 #include <algorithm>
+#include <bit>
+#include <cstring>
 #include <utility>
 
 #include "libfrag/base/error.h"
@@ -11,6 +13,7 @@ namespace frag {
 namespace {
 
 constexpr std::size_t kRunBytes = 4;
+static_assert(std::endian::native == std::endian::little, "runs are stored as they lie in memory");
 
 std::uint32_t label_run(std::int64_t end, std::uint8_t number) {
   return static_cast<std::uint32_t>(end << 8) | number;
@@ -60,11 +63,8 @@ LabelImage::LabelImage(std::int64_t width, std::int64_t height)
 
 std::string LabelImage::bytes() const {
   std::string bytes;
-  for (const std::vector<Run>& runs : runs_) {
-    for (const Run run : runs) {
-      for (std::size_t i = 0; i < kRunBytes; ++i) bytes += static_cast<char>(run >> (8 * i));
-    }
-  }
+  for (const std::vector<Run>& runs : runs_)
+    bytes.append(reinterpret_cast<const char*>(runs.data()), runs.size() * kRunBytes);
   return bytes;
 }
 
@@ -92,8 +92,7 @@ LabelImage LabelImage::take_from(std::string_view& bytes, std::int64_t width, st
     for (std::int64_t end = 0; end < box.width * box.height; bytes.remove_prefix(kRunBytes)) {
       require(bytes.size() >= kRunBytes);
       Run run = 0;
-      for (std::size_t i = 0; i < kRunBytes; ++i)
-        run |= Run{static_cast<std::uint8_t>(bytes[i])} << (8 * i);
+      std::memcpy(&run, bytes.data(), kRunBytes);
       require(end_of_run(run) > end && end_of_run(run) <= box.width * box.height);
       end = end_of_run(run);
       labels.runs_[tile].push_back(run);
@@ -197,7 +196,9 @@ Image LabelImage::part(const Box& box) const {
         for (std::int64_t x = 0; x < count;) {
           while (end_of_run(*run) <= place_of(y) + x) ++run;
           const std::int64_t end = std::min(end_of_run(*run) - place_of(y), count);
-          std::fill(row + std::exchange(x, end), row + end, number_of_run(*run));
+          row[x] = number_of_run(*run);  // in a map of depths, most runs end here
+          if (end > x + 1) std::fill(row + x, row + end, row[x]);
+          x = end;
         }
       }
     }

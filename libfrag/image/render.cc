@@ -233,14 +233,14 @@ void copy_right_angle(const SourceWindow& source, const Angle& angle, std::int64
 }
 
 // True if all positions are pixels of the source.
-bool is_copy(const SourceWindow& source, const Angle& angle, const Places& places,
+bool is_copy(std::int64_t width, std::int64_t height, const Angle& angle, const Places& places,
              const TileFrame& frame) {
   if (angle.cosine % kOne != 0 || angle.sine % kOne != 0) return false;
   const Reach reach = reach_of(places, frame.width, frame.height);
   const std::int64_t one = places.one();
   return ((reach.least.x | reach.least.y) & (one - 1)) == 0 && reach.least.x >= 0 &&
-         reach.least.y >= 0 && reach.most.x <= (source.source_width - 1) * one &&
-         reach.most.y <= (source.source_height - 1) * one;
+         reach.least.y >= 0 && reach.most.x <= (width - 1) * one &&
+         reach.most.y <= (height - 1) * one;
 }
 
 // Writes the labels at the positions column + row, which are rounded down to pixels of `labels`.
@@ -293,9 +293,7 @@ Box window_of_tile(std::int64_t width, std::int64_t height, const Angle& angle,
   const Reach reach = reach_of(places, frame.width, frame.height);
   // Positions of 8-bit samples are rounded more coarsely, by less than 1/2048 pixel. A plain copy
   // gets no slack, for which a slide would decode the eight blocks around an upright fragment.
-  const Place first = places.at(0, 0);
-  const bool is_plain = angle == Angle() && (first.x | first.y) % places.one() == 0;
-  const std::int64_t slack = is_plain ? 0 : places.one() / 2048;
+  const std::int64_t slack = is_copy(width, height, angle, places, frame) ? 0 : places.one() / 2048;
   const auto pixel = [&](std::int64_t place, std::int64_t edge) {
     return std::clamp<std::int64_t>(place >> places.bits(), 0, edge - 1);
   };
@@ -316,7 +314,7 @@ void render_tile(const SourceWindow& source, const Angle& angle, const TileFrame
   }
   const Places places(source.source_width, source.source_height, source.pixels.bits(), angle,
                       frame);
-  if (is_copy(source, angle, places, frame)) {
+  if (is_copy(source.source_width, source.source_height, angle, places, frame)) {
     const Place first = places.at(0, 0);
     return copy_right_angle(source, angle, first.x >> places.bits(), first.y >> places.bits(), out);
   }
@@ -345,7 +343,8 @@ Image render_labels(const LabelImage& labels, const Angle& angle, const TileFram
 
 Image render_labels(const SourceWindow& labels, const Angle& angle, const TileFrame& frame) {
   const Places places(labels.source_width, labels.source_height, 8, angle, frame);
-  if (is_copy(labels, angle, places, frame)) return render_tile(labels, angle, frame);
+  if (is_copy(labels.source_width, labels.source_height, angle, places, frame))
+    return render_tile(labels, angle, frame);
 
   // Positions count from the window's corner, and are shifted so that they round to the nearest.
   const std::int64_t one = places.one();

@@ -214,8 +214,8 @@ def rotated(folder, _, angles):
 
 
 @kept
-def tiny_images(folder, _):
-    shell(f"frag cut {photos(500, 32, 2)} {folder} --fit whole --channels rgb --split train")
+def tiny_images(folder, _, count):
+    shell(f"frag cut {photos(count, 32, 2)} {folder} --fit whole --channels rgb --split train")
 
 
 @kept
@@ -269,9 +269,13 @@ def bare_network(folder, _, model):
     export = onnx.load(folder / "model.onnx")
     graph = export.graph
     graph.initializer.append(onnx.numpy_helper.from_array(np.float32([1, 1, 2, 2]), "doubling"))
-    for node in graph.node:
-        if node.op_type == "Resize":
-            node.input[1:] = ["", "doubling"]
+    nodes = list(graph.node)
+    # It enlarges its maps by two products with matrices, each followed by a transposition.
+    for i in [i for i, node in enumerate(nodes) if node.op_type == "MatMul"][-2::-2]:
+        inputs, outputs = [nodes[i].input[0], "", "doubling"], nodes[i + 3].output
+        nodes[i : i + 4] = [onnx.helper.make_node("Resize", inputs, outputs, mode="linear")]
+    del graph.node[:]
+    graph.node.extend(nodes)
     for value in *graph.input, *graph.output:
         for axis, name in enumerate(("rows", "columns"), 2):
             value.type.tensor_type.shape.dim[axis].dim_param = name

@@ -89,18 +89,25 @@ DATASETS = [
     literal_cut("the same in 16 bits", (3, 10, 100), made.deep, "--bits 16"),
     Row("`cut`", "images", IMAGES, lambda n: f"frag cut {photos(n, 1000)} out/d", on_two_cores=True),
     Row("`cut`", "megapixels", MEGAPIXELS, lambda n: f"frag cut {photos(6, edge_of(n))} {ANY_TILE}"),
-    Row("`cut`", "classes", (2, 20, 200), lambda n: f"frag cut {photos(600, 64, n)} {ANY_TILE}"),
+    Row("`cut`", "tiny images", (12, 300, 3000), lambda n: f"frag cut {photos(n, 32)} {ANY_TILE}"),
     Row(
-        "`cut` by a table",
-        "rows",
-        (12, 1000, 10000),
-        lambda n: f"frag cut {photos(n, 32)} out/d --tile 32 --labels $PWD/tables/{photos(n, 32)}.csv",
+        "`cut --no-survey`",
+        "classes",
+        (2, 20, 200),
+        lambda n: f"frag cut {photos(600, 64, n)} {ANY_TILE} --no-survey",
     ),
     Row(
-        "`cut` with masks",
+        "the same by a table",
+        "rows",
+        (12, 1000, 10000),
+        lambda n: f"frag cut {photos(n, 32)} {ANY_TILE} --no-survey "
+        f"--labels $PWD/tables/{photos(n, 32)}.csv",
+    ),
+    Row(
+        "the same with masks",
         "pages",
         (3, 200, 2000),
-        lambda n: f"frag cut {made.stack(n)}/images out/d --tile 32 --split train "
+        lambda n: f"frag cut {made.stack(n)}/images out/d --tile 32 --split train --no-survey "
         "--labels '../masks/{stem}.tif' --values a=0,b=1-9",
     ),
     Row(
@@ -204,8 +211,8 @@ RESULTS = [
         (10, 5000, 50000),
         lambda n: f"frag measure {with_masks(cells(1, 2048, n))} --map out/m --geojson out/g",
     ),
-    study("specimens", (6, 96, 960), lambda n: (n, 96, 16)),
-    study("images", (6, 96, 960), lambda n: (n, 96, 16, 1, 0.25, 2, n // 6)),
+    study("specimens", (6, 48, 480), lambda n: (n, 96, 16)),
+    study("images", (6, 48, 480), lambda n: (n, 96, 16, 1, 0.25, 2, n // 6)),
     study("objects", (4, 5000, 50000), lambda n: (6, 2048, n)),
     Row(
         "`study --points`",
@@ -247,7 +254,7 @@ RESULTS = [
     Row(
         "`export`",
         "classes",
-        (2, 2, 20),
+        (2, 3, 30),
         lambda n: f"frag export {made.quick_classifier(n)} --to portable -o out/m.onnx",
     ),
 ]
@@ -259,6 +266,10 @@ def training(work, sizes, images, batch, options, name):
         return f"frag fit {images()} -o out/run {size} {options} --precision full"
 
     return Row(work, "steps", sizes, line, {"PyTorch": lambda n: peer("train_torch.py", name, n)})
+
+
+def tiny(count):
+    return lambda: made.tiny_images(count)
 
 
 def job(rounds):
@@ -280,14 +291,14 @@ TRAINING = [
         (2, 4, 40),
         lambda n: f"frag auto {made.painted(n, 256)} -o out/m {made.values(2)} {QUICK}",
     ),
-    training("`fit` the model `fast`", (1, 2, 20), made.tiny_images, 250, "--model fast", "fast"),
+    training("`fit` the model `fast`", (1, 2, 20), tiny(250), 250, "--model fast", "fast"),
     training("`fit` a U-Net", (1, 4, 40), made.masked, 6, "--model unet", "unet"),
-    training("`fit` adapters of DINOv2-S", (1, 3, 30), made.tiny_images, 16, TUNING, "tuning"),
+    training("`fit` adapters of DINOv2-S", (1, 4, 40), tiny(16), 16, TUNING, "tuning"),
     Row(
         "`up`, two workers with ResNet-18",
         "rounds",
         (1, 2, 20),
-        lambda _: f"frag up out/job.toml --data {made.tiny_images()} -o out/w.safetensors",
+        lambda _: f"frag up out/job.toml --data {made.tiny_images(250)} -o out/w.safetensors",
         {"Flower": lambda n: peer("rounds_flower.py", n)},
         before=job,
     ),

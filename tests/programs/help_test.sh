@@ -41,13 +41,16 @@ for program in "${programs[@]}"; do
   equal $status 5 "$program --help on a full device"
 done
 
-# fragtrain explains the commands of fragtrain-learn by itself, with the same words
+# fragtrain explains the commands of its two helpers by itself, with the same words
 if [[ -x $FRAG_BIN_DIR/fragtrain ]]; then
   mkdir alone && cp "$FRAG_BIN_DIR/fragtrain" alone/
   learn=$FRAG_BIN_DIR/../libexec/libfrag/fragtrain-learn
   for words in "fit --help-all" "auto -h" "help worker" "--complete export --to q"; do
     equal "$(alone/fragtrain $words)" "$("$learn" $words)" "fragtrain $words"
   done
+  measure=${learn%learn}measure
+  equal "$(alone/fragtrain study -h)" "$("$measure" study -h)" "fragtrain study -h"
+  [[ $(ldd "$measure") != *torch* ]] || fail "measure, count and study would wait for LibTorch"
 fi
 
 # a line has one default, that of its own command, and does not lean on the line before it

@@ -2,13 +2,13 @@
 //
 // Lets the tensors of one step reuse the memory of the step before.
 #include <c10/core/CPUAllocator.h>
-#include <malloc.h>
 #include <torch/version.h>
 
 #include <cstdint>
 #include <cstring>
 #include <new>
 
+#include "libfrag/base/freed_memory.h"
 #include "trainer/nn/compute.h"
 
 namespace frag::trainer {
@@ -55,9 +55,7 @@ class SelfAligning final : public c10::Allocator {
 
 void keep_freed_memory() {
 #ifdef __GLIBC__
-  constexpr int kKept = 1 << 30;
-  mallopt(M_MMAP_THRESHOLD, kKept);
-  mallopt(M_TRIM_THRESHOLD, kKept);
+  keep_freed_bytes(1 << 30);
   static auto* const allocator = new SelfAligning;  // static tensors are freed last
   c10::SetCPUAllocator(allocator);
 #endif

@@ -282,9 +282,10 @@ LevelBlock TiffPixels::read_stored(int level_number, const Box& box) const {
       const std::uint8_t* in = block->at(part.x - area.x, y - area.y);
       double* out = all.at(part.x - stored.x, y - stored.y).data() + plane;
       const auto copy_row = [&](const auto& read) {
-        for (std::int64_t x = 0; x < part.width; ++x, out += all.channels) {
-          for (int i = 0; i < samples; ++i, in += bytes) out[i] = read(in);
-        }
+        // A block has all samples of a pixel, or one.
+        const std::size_t step = all.channels / static_cast<std::size_t>(samples);
+        for (std::int64_t i = 0; i < part.width * samples; ++i)
+          out[i * step] = read(in + i * bytes);
       };
       // The two usual types are read without a call for each sample.
       if (number == number_at<std::uint8_t>) {

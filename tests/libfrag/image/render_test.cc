@@ -327,6 +327,12 @@ TEST_CASE("a tile rendered from the part of the source that it needs does not ch
   }
 }
 
+TEST_CASE("an upright tile needs only its own pixels, and so only its own block of a slide") {
+  const Angle upright = make_angle(0);
+  const TileFrame frame = AngleGrid(256, 256, upright, {Fit::inscribed, 64, 64}).frame(1, 2);
+  CHECK(window_of_tile(256, 256, upright, frame) == Box{128, 64, 64, 64});
+}
+
 TEST_CASE("rendering from a part that lacks needed pixels is an error") {
   const Image source = noise_image(200, 150, kGray8, 5);
   const Angle angle = make_angle(33000);

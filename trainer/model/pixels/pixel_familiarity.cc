@@ -7,6 +7,7 @@
 #include <cmath>
 #include <iterator>
 #include <opencv2/core.hpp>
+#include <utility>
 
 #include "libfrag/image/mat.h"
 
@@ -42,26 +43,27 @@ std::map<std::uint8_t, Cells> cells_by_class(const cv::Mat& classes) {
 // The sums of the features in each cell of a block, from which any set of cells is described.
 class CellSums {
  public:
-  explicit CellSums(const cv::Size& block) : block_(block) {}
+  CellSums(const cv::Size& block, std::size_t features)
+      : width_(2 * features), sums_(kCellsOfBlock * width_), columns_(block.width) {
+    for (int i = 0; i < kCellsOfBlock; ++i) cells_[i] = cell_of_block(block, i);
+  }
 
-  // It adds up columns first, which the compiler turns into vector code.
-  void add_feature(const float* corner, std::int64_t row_step) {
-    std::array<cv::Vec2d, kCellsOfBlock>& own = features_.emplace_back();
-    std::vector<double> sums, squares;
-    for (int i = 0; i < kCellsOfBlock; ++i) {
-      const cv::Rect cell = cell_of_block(block_, i);
-      if (i % kCellsOfEdge == 0) {
-        sums.assign(block_.width, 0);
-        squares.assign(block_.width, 0);
-        for (int y = cell.y; y < cell.br().y; ++y) {
-          const float* row = corner + y * row_step;
-          for (std::size_t x = 0; x < sums.size(); ++x) {
-            sums[x] += row[x];
-            squares[x] += double{row[x]} * row[x];
-          }
+  // It adds up the columns of a row of cells first, which the compiler turns into vector code.
+  void add_feature(std::size_t feature, const float* corner, std::int64_t row_step) {
+    for (int first = 0; first < kCellsOfBlock; first += kCellsOfEdge) {
+      for (int y = cells_[first].y; y < cells_[first].br().y; ++y) {
+        for (const float* level = corner + y * row_step; Moments & column : columns_) {
+          const double one = *level++;
+          column = {column.sum + one, column.squares + one * one};
         }
       }
-      for (int x = cell.x; x < cell.br().x; ++x) own[i] += cv::Vec2d(sums[x], squares[x]);
+      for (int i = first; i < first + kCellsOfEdge; ++i) {
+        double* const own = &sums_[i * width_ + 2 * feature];
+        for (Moments& column : std::span(columns_).subspan(cells_[i].x, cells_[i].width)) {
+          own[0] += std::exchange(column.sum, 0);
+          own[1] += std::exchange(column.squares, 0);
+        }
+      }
     }
   }
 
@@ -69,23 +71,31 @@ class CellSums {
   BlockPart describe(const Cells& cells) const {
     BlockPart part{.cells = static_cast<int>(cells.count())};
     if (part.cells < kLeastCells) return part;
-    double pixels = 0;
-    for (int i = 0; i < kCellsOfBlock; ++i)
-      pixels += cells[i] ? cell_of_block(block_, i).area() : 0;
-    for (const auto& feature : features_) {
-      cv::Vec2d mean;
-      for (int i = 0; i < kCellsOfBlock; ++i) mean += cells[i] ? feature[i] : cv::Vec2d();
-      mean /= std::max(1.0, pixels);
-      const double deviation = std::sqrt(std::max(0.0, mean[1] - mean[0] * mean[0]));
-      part.row.insert(part.row.end(), {static_cast<float>(mean[0]), static_cast<float>(deviation)});
+    std::vector<double> all(width_);
+    int pixels = 0;
+    for (int i = 0; i < kCellsOfBlock; ++i) {
+      if (!cells[i]) continue;
+      pixels += cells_[i].area();
+      std::transform(all.begin(), all.end(), &sums_[i * width_], all.begin(), std::plus());
+    }
+    pixels = std::max(1, pixels);
+    for (std::size_t i = 0; i < width_; i += 2) {
+      const double mean = all[i] / pixels, variance = all[i + 1] / pixels - mean * mean;
+      part.row.push_back(static_cast<float>(mean));
+      part.row.push_back(static_cast<float>(std::sqrt(std::max(0.0, variance))));
     }
     return part;
   }
 
  private:
-  const cv::Size block_;
-  std::vector<std::array<cv::Vec2d, kCellsOfBlock>>
-      features_;  // of the values, and of their squares
+  struct Moments {
+    double sum = 0, squares = 0;
+  };
+
+  const std::size_t width_;
+  std::array<cv::Rect, kCellsOfBlock> cells_;
+  std::vector<double> sums_;      // [cells, features, the two moments]
+  std::vector<Moments> columns_;  // all 0 between calls
 };
 
 // 0 without any cell.
@@ -152,9 +162,10 @@ std::vector<DescribedBlock> describe_blocks(std::size_t features, std::span<cons
                        static_cast<int>(i / columns * box.height / rows),
                        static_cast<int>(box.width / columns), static_cast<int>(box.height / rows));
     const cv::Point first = own.tl() + corner;
-    CellSums sums(own.size());
+    CellSums sums(own.size(), features);
     for (std::size_t feature = 0; feature < features; ++feature)
-      sums.add_feature(&planes[feature * size] + first.y * known.width + first.x, known.width);
+      sums.add_feature(feature, &planes[feature * size] + first.y * known.width + first.x,
+                       known.width);
     blocks.push_back({sums.describe(~Cells())});
     if (classes == nullptr) continue;
     for (const auto& [number, cells] : cells_by_class(as_mat(*classes)(own)))

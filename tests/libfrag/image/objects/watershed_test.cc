@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "libfrag/image/objects/watershed.h"
 
+#include <algorithm>
 #include <catch2/catch.hpp>
+#include <set>
 
+#include "libfrag/base/random.h"
 #include "libfrag/image/objects/connected_regions.h"
 #include "tests/libfrag/image/objects/drawn_objects.h"
 
@@ -68,4 +71,38 @@ TEST_CASE("the margin grows for a large object, and one beyond the last is repor
   CHECK(whole.objects.runs() == large.runs());
   how.first_margin = how.last_margin = 8;
   CHECK_FALSE(separate_objects(test::classes_of(large), how).cut.empty());
+}
+
+TEST_CASE("the summits of a rough relief are those of a plain search", "[objects]") {
+  constexpr std::int64_t kEdge = 24;
+  SplitMix64 random(GENERATE(1U, 2U, 3U));
+  const int prominence = GENERATE(1, 3, 6);
+  std::vector<std::uint8_t> heights(kEdge * kEdge);
+  LabelImage depths(kEdge, kEdge);
+  for (std::uint8_t& one : heights) one = static_cast<std::uint8_t>(random.below(9));
+  for (std::int64_t y = 0; y < kEdge; ++y) depths.add_row(y, &heights[y * kEdge]);
+  const auto is_summit = [&](std::int64_t peak) {
+    std::vector reached{peak};
+    for (std::size_t i = 0; i < reached.size(); ++i) {
+      for (std::int64_t next = 0; next < kEdge * kEdge; ++next) {
+        if (std::abs(next / kEdge - reached[i] / kEdge) > 1 ||
+            std::abs(next % kEdge - reached[i] % kEdge) > 1 ||
+            heights[next] <= heights[peak] - prominence || std::ranges::contains(reached, next))
+          continue;
+        if (std::pair(heights[next], peak) > std::pair(heights[peak], next)) return false;
+        reached.push_back(next);
+      }
+    }
+    return true;
+  };
+  const ObjectMap found = separate_objects(LabelImage::filled(kEdge, kEdge, 1),
+                                           {kSecondClass, &depths, 0, prominence / 100.0})
+                              .objects;
+  const std::vector<std::uint32_t> numbers = found.numbers_in({0, 0, kEdge, kEdge});
+  std::multiset<std::uint32_t> of_summits;
+  for (std::int64_t pixel = 0; pixel < kEdge * kEdge; ++pixel) {
+    if (is_summit(pixel)) of_summits.insert(numbers[pixel]);
+  }
+  CHECK(of_summits.size() == found.objects().size());
+  for (const MapObject& one : found.objects()) CHECK(of_summits.count(one.number) == 1);
 }
