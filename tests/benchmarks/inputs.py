@@ -267,6 +267,7 @@ def bare_network(folder, _, model):
     """The export of a U-Net, changed to take tiles of any size."""
     shell(f"mkdir {folder} && frag export {model} --to onnx -o {folder}/model.onnx")
     export = onnx.load(folder / "model.onnx")
+    export.opset_import[0].version = 13  # for a Resize that works as ours does
     graph = export.graph
     graph.initializer.append(onnx.numpy_helper.from_array(np.float32([1, 1, 2, 2]), "doubling"))
     nodes = list(graph.node)

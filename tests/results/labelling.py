@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures `fragtrain sort` and `paint`, for docs/explanation/results.md and speed.md.
+"""Measures `fragtrain sort` and `paint`, for docs/explanation/results.md.
 
 Needs DINOv2-S. FRAG_SCREENSHOTS names a folder for the screenshots of the parts with Chromium.
 """

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures `frag laboratory` in Chromium, for docs/explanation/speed.md.
+"""Measures `frag laboratory` in Chromium.
 
 Needs DINOv2-S, and root: the server runs in a network namespace of its own, which the browsers
 reach over TLS. FRAG_SCREENSHOTS names a folder for screenshots.

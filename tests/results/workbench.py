@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures the workbench in Chromium, for docs/explanation/speed.md. Needs DINOv2-S.
+"""Measures the workbench in Chromium. Needs DINOv2-S.
 
 If FRAG_SCREENSHOTS names a folder, it saves screenshots; the documents have those of `smears`.
 """

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The program of a PixelClassifier: pixels/filters.cc, patch_map.cc and pixel_map.cc, or its
+// The program of a PixelClassifier: pixels/filters.cc, patch_map.cc and box_maps.cc, or its
 // network, for one tile. Every linear step of the first three is a pair of constant matrices, which
 // also mirror the tile at its edges. They compute the same in all hosts, whose operators for
 // padding and resizing do not.
