@@ -292,7 +292,7 @@ Box window_of_tile(std::int64_t width, std::int64_t height, const Angle& angle,
   const Places places(width, height, 16, angle, frame);
   const Reach reach = reach_of(places, frame.width, frame.height);
   // Positions of 8-bit samples are rounded more coarsely, by less than 1/2048 pixel. A plain copy
-  // gets no slack, for which a slide would decode the eight blocks around an upright fragment.
+  // gets no slack; with it, a slide would also decode the eight blocks around an upright fragment.
   const std::int64_t slack = is_copy(width, height, angle, places, frame) ? 0 : places.one() / 2048;
   const auto pixel = [&](std::int64_t place, std::int64_t edge) {
     return std::clamp<std::int64_t>(place >> places.bits(), 0, edge - 1);

@@ -190,7 +190,9 @@ def annotated(folder, random, objects):
         }
         for at in random.uniform(8, 2040, (objects, 2))
     ]
-    (folder / "a.geojson").write_text(json.dumps({"type": "FeatureCollection", "features": features}))
+    (folder / "a.geojson").write_text(
+        json.dumps({"type": "FeatureCollection", "features": features})
+    )
 
 
 def values(classes):
@@ -227,7 +229,7 @@ def masked(folder, _):
 @kept
 def classifier(folder, _):
     """On DINOv2-S."""
-    shell(f"frag auto {photos(24, 256)} -o {folder} --frozen --minutes 0.5")
+    shell(f"frag auto {photos(24, 256)} -o {folder} --frozen --minutes 0.5 --precision full")
 
 
 @kept
@@ -239,7 +241,7 @@ def quick_classifier(folder, _, classes):
 @kept
 def network_of_pixels(folder, _):
     """By `fit`, since `auto` would keep its quick classifier for so plain a task."""
-    options = "--model unet --epochs 1 --count 240 --repeats true"
+    options = "--model unet --epochs 1 --count 240 --repeats true --precision full"
     shell(f"frag fit {masked()} -o {folder} {options}")
 
 
@@ -247,7 +249,7 @@ def network_of_pixels(folder, _):
 def network_of_objects(folder, _, task):
     labelled = nuclei(8) if task == "nuclei" else powder(0.3, 6)
     images = f"{labelled}/images --labels '../masks/{{stem}}.tif' {NUMBERS} --independent"
-    shell(f"frag auto {images} -o {folder} --from-scratch --minutes 0.7")
+    shell(f"frag auto {images} -o {folder} --from-scratch --minutes 0.7 --precision full")
     assert card_of(folder)["model"] == "unet-objects", f"{folder} has no network"
 
 

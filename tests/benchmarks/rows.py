@@ -87,8 +87,12 @@ def fetching(angles):
 DATASETS = [
     literal_cut("`cut --no-survey`", IMAGES, lambda n: photos(n, 1000), on_two_cores=True),
     literal_cut("the same in 16 bits", (3, 10, 100), made.deep, "--bits 16"),
-    Row("`cut`", "images", IMAGES, lambda n: f"frag cut {photos(n, 1000)} out/d", on_two_cores=True),
-    Row("`cut`", "megapixels", MEGAPIXELS, lambda n: f"frag cut {photos(6, edge_of(n))} {ANY_TILE}"),
+    Row(
+        "`cut`", "images", IMAGES, lambda n: f"frag cut {photos(n, 1000)} out/d", on_two_cores=True
+    ),
+    Row(
+        "`cut`", "megapixels", MEGAPIXELS, lambda n: f"frag cut {photos(6, edge_of(n))} {ANY_TILE}"
+    ),
     Row("`cut`", "tiny images", (12, 300, 3000), lambda n: f"frag cut {photos(n, 32)} {ANY_TILE}"),
     Row(
         "`cut --no-survey`",
@@ -100,28 +104,34 @@ DATASETS = [
         "the same by a table",
         "rows",
         (12, 1000, 10000),
-        lambda n: f"frag cut {photos(n, 32)} {ANY_TILE} --no-survey "
-        f"--labels $PWD/tables/{photos(n, 32)}.csv",
+        lambda n: (
+            f"frag cut {photos(n, 32)} {ANY_TILE} --no-survey "
+            f"--labels $PWD/tables/{photos(n, 32)}.csv"
+        ),
     ),
     Row(
         "the same with masks",
         "pages",
         (3, 200, 2000),
-        lambda n: f"frag cut {made.stack(n)}/images out/d --tile 32 --split train --no-survey "
-        "--labels '../masks/{stem}.tif' --values a=0,b=1-9",
+        lambda n: (
+            f"frag cut {made.stack(n)}/images out/d --tile 32 --split train --no-survey "
+            "--labels '../masks/{stem}.tif' --values a=0,b=1-9"
+        ),
     ),
     Row(
         "`cut` with outlines",
         "outlines",
         (10, 2000, 20000),
-        lambda n: f"frag cut {made.annotated(n)} out/d --labels '{{stem}}.geojson' "
-        "--rest ground --objects true --split train",
+        lambda n: (
+            f"frag cut {made.annotated(n)} out/d --labels '{{stem}}.geojson' "
+            "--rest ground --objects true --split train"
+        ),
     ),
     on_copy("`update` by one", "frag update out/i out/d"),
     on_copy("`withdraw` one", "frag withdraw out/d --image c0/m0_0.tif"),
     on_copy("`split`", "frag split out/d --folds 2"),
     on_dataset(
-        "`verify`", "frag verify {}", {"sha256sum": lambda n: f"sha256sum {photos(n, 1000)}/*/*"}
+        "`verify`", "frag verify {}", {"OpenSSL": lambda n: f"openssl sha256 {photos(n, 1000)}/*/*"}
     ),
     on_dataset("`check`", "frag check {}"),
     on_dataset("`report`", "frag report {} -o out/r.html"),
@@ -131,8 +141,10 @@ DATASETS = [
         "`cut` and `pack` a slide",
         "megapixels",
         (0.3, 25, 250),
-        lambda n: f"frag cut {made.slide(n)} out/d --no-survey --tile 256 --overlap 0 --angles 0 "
-        "--channels rgb --split train; frag pack out/d -o out/p --format jpg",
+        lambda n: (
+            f"frag cut {made.slide(n)} out/d --no-survey --tile 256 --overlap 0 --angles 0 "
+            "--channels rgb --split train; frag pack out/d -o out/p --format jpg"
+        ),
         {"OpenSlide": lambda n: plain("tiles_of_slide", f"{made.slide(n)}/a/slide.tif")},
     ),
     Row(
@@ -145,7 +157,11 @@ DATASETS = [
     on_dataset(
         "`mirror`",
         CLIENT + " mirror {} 'frag mirror MIRROR out/copy'",
-        {"nginx, sha256sum": lambda n: f"{plain('serve', photos(n, 1000))}; sha256sum out/copy/*/*"},
+        {
+            "nginx, OpenSSL": lambda n: (
+                f"{plain('serve', photos(n, 1000))}; openssl sha256 out/copy/*/*"
+            )
+        },
     ),
 ]
 
@@ -162,7 +178,9 @@ def measuring(unit, sizes, experiment, **more):
 
 
 def study(unit, sizes, experiment):
-    return Row("`study`", unit, sizes, lambda n: f"frag study {made.result(*experiment(n))} -o out/s")
+    return Row(
+        "`study`", unit, sizes, lambda n: f"frag study {made.result(*experiment(n))} -o out/s"
+    )
 
 
 def fields(count):
@@ -170,7 +188,7 @@ def fields(count):
 
 
 def predict(model, images, options="-o out/t.csv"):
-    return f"frag predict {model} {images} {options} --precision full"
+    return f"frag predict {model} {images} {options}"
 
 
 def counting_peers(task, images):
@@ -218,8 +236,10 @@ RESULTS = [
         "`study --points`",
         "points",
         (30, 200, 2000),
-        lambda n: rf"frag study {made.mapped()} -o out/s --specimen '(\d+)' "
-        rf"--condition '(\d)\.' --points {n}",
+        lambda n: (
+            rf"frag study {made.mapped()} -o out/s --specimen '(\d+)' "
+            rf"--condition '(\d)\.' --points {n}"
+        ),
     ),
     Row(
         "`predict` by DINOv2-S",
@@ -233,7 +253,9 @@ RESULTS = [
         "megapixels",
         MEGAPIXELS,
         lambda n: predict(made.network_of_pixels(), large(n)),
-        runtimes("map_by_network", lambda n: (made.bare_network(made.network_of_pixels()), large(n))),
+        runtimes(
+            "map_by_network", lambda n: (made.bare_network(made.network_of_pixels()), large(n))
+        ),
         on_two_cores=True,
     ),
     Row(
@@ -272,12 +294,17 @@ def tiny(count):
     return lambda: made.tiny_images(count)
 
 
+PRECISION = 'local.precision = "full"'
+
+
 def job(rounds):
     keys = f'model = "resnet18"\ninput = 32\nnodes = 2\nquorum = 1.0\nrounds = {rounds}\n'
-    return f"cat >out/job.toml <<END\n{keys}sample.count = 32\nlocal.batch = 32\nEND"
+    return f"cat >out/job.toml <<END\n{keys}sample.count = 32\nlocal.batch = 32\n{PRECISION}\nEND"
 
 
-TUNING = "--from facebook/dinov2-small --input 98 --optimizer adamw --clip 1 --freeze 4 --adapters 8"
+TUNING = (
+    "--from facebook/dinov2-small --input 98 --optimizer adamw --clip 1 --freeze 4 --adapters 8"
+)
 TRAINING = [
     Row(
         "`auto --dry-run`",
@@ -309,6 +336,7 @@ TRAINING = [
         lambda n: peer("crowd.py", "rounds --rounds 2 --workers", n),
     ),
 ]
+
 
 def counter():
     return made.network_of_objects("nuclei")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Times libfrag's commands beside their peers. A run of all rows writes docs/explanation/speed.md."""
+"""Times libfrag's commands beside their peers. A whole run writes docs/explanation/speed.md."""
 
 import argparse
 import functools

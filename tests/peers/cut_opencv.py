@@ -53,6 +53,7 @@ def main():
     cv2.setNumThreads(1)
     os.makedirs(options.folder, exist_ok=True)
 
+    quality = [cv2.IMWRITE_JPEG_QUALITY, 90] if options.format == "jpg" else []  # as frag pack
     count, start = 0, time.perf_counter()
     image = cv2.imread(options.source, cv2.IMREAD_UNCHANGED)
     if image is None:
@@ -61,7 +62,7 @@ def main():
         rotated = rotate(image, angle)
         for x, y in corners(image, rotated, angle, options.tile):
             path = f"{options.folder}/{angle:03d}_{x}_{y}.{options.format}"
-            cv2.imwrite(path, rotated[y : y + options.tile, x : x + options.tile])
+            cv2.imwrite(path, rotated[y : y + options.tile, x : x + options.tile], quality)
             count += 1
     seconds = time.perf_counter() - start
     print(f"{count} tiles {seconds:.2f} s {count / seconds:.0f} tiles/s")

@@ -96,7 +96,9 @@ def load(folder, count):
 def write_objects(numbers, image):
     from skimage.measure import regionprops_table
 
-    write_rows("objects.csv", zip(*regionprops_table(numbers, image, COLUMNS).values(), strict=True))
+    write_rows(
+        "objects.csv", zip(*regionprops_table(numbers, image, COLUMNS).values(), strict=True)
+    )
 
 
 def measure(folder):
@@ -196,7 +198,9 @@ def count(runtime, export, folder, shrink):
     for path in images_in(folder):
         image = cv2.imread(path, cv2.IMREAD_UNCHANGED)
         small = cv2.resize(image, None, None, scale, scale, cv2.INTER_AREA)
-        ground, cell, depth = (cv2.resize(one, image.shape[::-1]) for one in logits_of(network, small))
+        ground, cell, depth = (
+            cv2.resize(one, image.shape[::-1]) for one in logits_of(network, small)
+        )
         inside = cell > ground
         write_objects(watershed(-depth, label(inside & (depth > 0)), mask=inside), image)
 

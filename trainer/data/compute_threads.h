@@ -15,7 +15,7 @@ int compute_threads();
 // "cpu" or "cuda:0".
 std::string compute_device();
 
-// So many calls are shared out by side_by_side() even if there are more threads.
+// From this many calls on, side_by_side() shares them out even if there are more threads.
 inline constexpr std::int64_t kEnoughSideBySide = 8;
 
 // Calls work(i) for each i below `count`. With enough calls for the threads, each thread takes

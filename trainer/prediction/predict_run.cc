@@ -146,8 +146,7 @@ Predictions PredictRun::run() {
       reader.heed_withdrawals();
     }
   } catch (const Error& error) {
-    // Given masks may have changed meanwhile, so their measurement begins again.
-    if (error.code() != Errc::interrupted || !resumes || !input_.masks.pattern.empty()) throw;
+    if (error.code() != Errc::interrupted || !resumes || !keeps_outcomes()) throw;
     throw Error(error.code(), "stopped; the same command goes on with what " +
                                   kept_.value().results().folder().string() + " has kept");
   }
@@ -243,13 +242,16 @@ void PredictRun::take(std::span<const Picture> pictures, PredictProgress& progre
             "its even regions have the class that the model surely gives to samples of them",
             {"to compute them too, give {}", {{"compute-all"}}}}});
     }
-    if (kept_ && input_.masks.pattern.empty()) kept_->keep(pictures[i], outcome);
+    if (keeps_outcomes()) kept_.value().keep(pictures[i], outcome);
     count(std::move(outcome));
   };
   for_each_picture(pictures, compute_new, way_.side_by_side_up_to);
-  side_by_side(pictures.size(), [&](std::size_t i) {
+  // Larger images would need too much memory together, and share their own squares among threads.
+  constexpr std::int64_t kMostPixelsSideBySide = 1 << 23;
+  const auto analyse = [&](std::size_t i) {
     if (!damage[i] && !is_kept[i] && works[i].analyse) damage[i] = attempt(works[i].analyse);
-  });
+  };
+  for_each_picture(pictures, analyse, kMostPixelsSideBySide);
   for (std::size_t i = 0; i < pictures.size(); ++i) {
     if (!damage[i]) damage[i] = attempt([&] { conclude(i); });
     if (const std::optional<Notice>& reason = damage[i]) leave_out(pictures[i].name, *reason);
@@ -318,8 +320,8 @@ void PredictRun::finish_for_study() {
 
 void PredictRun::add_row(ImageOutcome outcome) {
   if (!measured_.folder.empty()) keep_for_study(outcome);
-  if (kept_ && table_ && !partial_table_)
-    partial_table_.emplace(kept_->results().table()).write(lines_);
+  if (keeps_outcomes() && table_ && !partial_table_)
+    partial_table_.emplace(kept_.value().results().table()).write(lines_);
   write_line(outcome.line);
   if (options_.json) rows_.push_back(std::move(outcome.row));
   result_.images.push_back(std::move(outcome.prediction));

@@ -98,6 +98,8 @@ class PredictRun {
   // Absent if `step` succeeds, and else why its image is left out.
   static std::optional<Notice> attempt(const std::function<void()>& step);
 
+  // Given masks may change between two runs, so their measurement begins again after a stop.
+  bool keeps_outcomes() const { return kept_ && input_.masks.pattern.empty(); }
   Json compute_rest(const PredictReader& reader);
   void open_files();
   void keep_for_study(const ImageOutcome& outcome);

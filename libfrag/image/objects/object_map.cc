@@ -156,8 +156,9 @@ void ObjectMap::classify(const LabelImage& map) {
   for (const auto& [key, area] : of_others) {
     const auto& [object, number] = key;
     std::uint8_t& best = objects_[object].class_number;
+    // Of equal areas, the lower class wins.
     if (std::pair(area, best) < std::pair(of_first[object], number))
-      continue;  // the lowest of equals
+      continue;
     of_first[object] = area;
     best = number;
   }

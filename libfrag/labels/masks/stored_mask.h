@@ -3,7 +3,7 @@
 // The numbers that a mask stores, if a reader of images would change them: the indices of a
 // palette, TIFF samples that are signed, floats or deeper than 16 bits, and NumPy's arrays.
 //
-// Errors are Errc::bad_input. An object belongs to one thread.
+// Errors are Errc::bad_input. Only one thread may read an object at a time.
 #pragma once
 
 #include <cstdint>

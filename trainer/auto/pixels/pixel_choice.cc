@@ -30,7 +30,7 @@ struct PixelRows {
   std::vector<std::uint8_t> labels;
 };
 
-// A small sample is learned after some passes, but none takes fewer steps than strokes.
+// A small sample gets at most ten passes, but at least as many steps as strokes get.
 double steps_for(const PixelRows& rows, const PixelRegime& regime) {
   constexpr double kMostPasses = 10;
   return std::clamp<double>(kMostPasses * static_cast<double>(rows.labels.size()) / kPixelBatch,

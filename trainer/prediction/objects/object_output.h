@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What a prediction of maps does about objects: it separates, measures and counts them, and writes
-// the table with a row for each. It belongs to the run's own thread.
+// the table with a row for each. Only measure() may be called on other threads than the run's.
 #pragma once
 
 #include <optional>

@@ -22,7 +22,7 @@ double share_of_range(double level, double low, double high) {
 }
 
 std::uint8_t grey_of(double share) {
-  return static_cast<std::uint8_t>(cvRound(255 * share));
+  return static_cast<std::uint8_t>(cvFloor(255 * share + 0.5));
 }
 
 ChannelPicture picture_of_levels(const std::vector<double>& levels, std::int64_t width) {

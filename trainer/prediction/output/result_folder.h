@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // What `predict --result` keeps of its images, so that a study needs neither them nor the model.
-// trainer/model/README.md describes the folder.
+// trainer/prediction/README.md describes the folder.
 #pragma once
 
 #include <filesystem>

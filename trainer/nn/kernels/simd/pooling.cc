@@ -52,7 +52,7 @@ void pool_on_target(const PoolShape& shape, const float* x, float* y, std::uint8
   }
 }
 
-// Above the first row and left of the first column, it takes these again.
+// The padding repeats the first row and the first column.
 void pool_overlapping_on_target(const PoolShape& shape, const float* x, float* y) {
   const std::int64_t channels = shape.channels, row = 2 * shape.columns * channels;
   for (std::int64_t top = 0; top < shape.rows; ++top) {
