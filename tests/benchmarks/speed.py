@@ -94,7 +94,7 @@ def write_page(tables, measured, seed):
         seed=seed,
     )
     paragraphs = (
-        textwrap.fill(one, 100, break_on_hyphens=False) if one[0].isalpha() else one.rstrip()
+        textwrap.fill(one, 100, break_on_hyphens=False) if one[0] not in "#|-" else one.rstrip()
         for one in page.split("\n\n")
     )
     PAGE.write_text("\n\n".join(paragraphs) + "\n")

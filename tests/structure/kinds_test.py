@@ -77,7 +77,7 @@ def notices():
         r"\bremarked\([^;{]*{",
         r"\bremarks\.push_back\(\s*{{",
     ]
-    in_lists = literals("trainer/api/", r'\bfound\.push_back\(\s*{{"\w+"')
+    in_lists = literals("trainer/(api|prediction)/", r'\bfound\.push_back\(\s*{{"\w+"')
     in_lists |= literals("trainer/study/judging.cc", r'\n +{"\w+",|\), {"\w+",')
     of_json = {"text"}  # a grid sends its remarks as JSON, which looks the same
     return (constructed("", "Notice", takers) | in_lists) - of_json

@@ -157,8 +157,7 @@ void ObjectMap::classify(const LabelImage& map) {
     const auto& [object, number] = key;
     std::uint8_t& best = objects_[object].class_number;
     // Of equal areas, the lower class wins.
-    if (std::pair(area, best) < std::pair(of_first[object], number))
-      continue;
+    if (std::pair(area, best) < std::pair(of_first[object], number)) continue;
     of_first[object] = area;
     best = number;
   }

@@ -213,7 +213,11 @@ LabelMap MaskFile::read_classes(const CellGrid& grid, LabelImage* pixels) {
     builder.add_row(numbers);
   });
   if (is_blank) throw BlankMask();
-  if (has_others) notes_.push_back("its mask has values without a class: " + areas().text(named_));
+  if (has_others && rest_ != LabelMap::kNone) {
+    notes_.emplace_back("its mask has negative, fractional or huge values, which have no class");
+  } else if (has_others) {
+    notes_.push_back("its mask has values without a class: " + areas().text(named_));
+  }
   if (page_.overlap() > 0)
     notes_.emplace_back("channels of its mask overlap; the one that covers less lies on top");
   return builder.finish();

@@ -29,7 +29,8 @@ void close_surplus_stacks() {
   std::uintmax_t bytes = 0;
   for (const KeptStack& one : g_kept_stacks) bytes += one.bytes_in_memory;
   const std::size_t keepers = g_keepers_of_stacks;
-  while (g_kept_stacks.size() > (bytes > kBytesOfKeeper * keepers ? 1 : kStacksOfKeeper) * keepers) {
+  while (g_kept_stacks.size() >
+         (bytes > kBytesOfKeeper * keepers ? 1 : kStacksOfKeeper) * keepers) {
     bytes -= g_kept_stacks.back().bytes_in_memory;
     g_kept_stacks.pop_back();
   }

@@ -185,7 +185,8 @@ def check_paper():
             pixels = np.where(mask > 0, level + specimen, 10 + specimen).astype(np.uint16)
             tifffile.imwrite(folder / "a.tif", pixels)
             tifffile.imwrite(folder / "a_masks.tif", mask)
-    run(f"fragtrain measure dyed {BESIDE} --contrast stretch --result levels")
+    run(f"fragtrain measure dyed {BESIDE} --contrast stretch --result levels -o levels.csv")
+    assert [file.name for file in Path().glob("levels.*")] == ["levels.csv"]
     names = "--object-name nuclei --channel-name ch0=GFP"
     run(f"fragtrain study levels -o paper --median mean_ch0 --median ratio_ch0 {names}")
     plot = Path("paper/plot.svg").read_text()
