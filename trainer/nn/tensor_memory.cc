@@ -2,6 +2,7 @@
 //
 // Lets the tensors of one step reuse the memory of the step before.
 #include <c10/core/CPUAllocator.h>
+#include <malloc.h>
 #include <torch/version.h>
 
 #include <cstdint>
@@ -9,6 +10,7 @@
 #include <new>
 
 #include "libfrag/base/freed_memory.h"
+#include "libfrag/base/processors.h"
 #include "trainer/nn/compute.h"
 
 namespace frag::trainer {
@@ -56,6 +58,9 @@ class SelfAligning final : public c10::Allocator {
 void keep_freed_memory() {
 #ifdef __GLIBC__
   keep_freed_bytes(1 << 30);
+  // Only glibc's first heap can keep blocks of more than 64 MiB. So up to four threads share a
+  // heap, which is few enough for its lock.
+  mallopt(M_ARENA_MAX, (usable_processors() + 3) / 4);
   static auto* const allocator = new SelfAligning;  // static tensors are freed last
   c10::SetCPUAllocator(allocator);
 #endif
