@@ -5,6 +5,7 @@ Each imports only what it needs, computes on one thread, and writes into the fol
 """
 
 import csv
+import os
 import sys
 from pathlib import Path
 
@@ -122,9 +123,9 @@ def runtime_of(runtime, export):
 
     path = f"{export}/model.onnx"
     if runtime == "onnxruntime":
+        os.environ["ORT_DISABLE_TELEMETRY"] = "1"
         import onnxruntime
 
-        onnxruntime.disable_telemetry_events()
         options = onnxruntime.SessionOptions()
         options.intra_op_num_threads = 1
         session = onnxruntime.InferenceSession(path, options)
