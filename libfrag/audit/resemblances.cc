@@ -22,7 +22,7 @@ Resemblances find_resemblances(std::span<const ComparedSource> sources, const Fi
   const FingerprintParts parts = parts_needed(sought, sources.size());
   Resemblances found;
   std::vector<std::uint32_t> sketched;  // the source of each sketch
-  std::vector<Sketch> sketches;
+  Borrowed<Sketch> sketches;
   std::map<std::string_view, std::uint32_t> first_of;
   for (std::uint32_t i = 0; i < sources.size(); ++i) {
     const Fingerprint* print = prints.find(sources[i].pixels, parts);
@@ -34,7 +34,7 @@ Resemblances find_resemblances(std::span<const ComparedSource> sources, const Fi
       found.copies.emplace_back(first, i);
     } else if (parts.sketch && print != nullptr) {
       sketched.push_back(i);
-      sketches.push_back(*print->sketch);
+      sketches.add(*print->sketch);
     }
   }
   const auto is_new = [&](std::uint32_t sketch) { return sources[sketched[sketch]].is_new; };

@@ -126,8 +126,8 @@ std::vector<std::pair<std::uint32_t, std::uint32_t>> find_overlaps(
       progress.add(part.size());
       continue;
     }
-    std::vector<Keypoints> keypoints;
-    for (const std::uint32_t i : part) keypoints.push_back(images[i].keypoints);
+    Borrowed<Keypoints> keypoints;
+    for (const std::uint32_t i : part) keypoints.add(images[i].keypoints);
     const auto is_confirmed = [&](const Overlay& overlay, const RotatedPair&) {
       return !stays_in_place(overlay) &&
              shares_detail(images[part[overlay.image]], images[part[overlay.other]], overlay,

@@ -8,6 +8,7 @@
 #include <cmath>
 #include <map>
 #include <opencv2/flann.hpp>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -100,17 +101,25 @@ std::size_t blocks_with(const Points& points, const Place& place) {
   return static_cast<std::size_t>(std::count(blocks.begin(), blocks.end(), true));
 }
 
+// The descriptors stay bytes: as floating-point numbers, they would need four times the memory.
+struct DescriptorDistance : cvflann::L2<std::uint8_t> {
+  float operator()(const std::uint8_t* one, const std::uint8_t* other, std::size_t /*size*/) const {
+    int sum = 0;
+    for (int i = 0; i < Keypoints::kNumbers; ++i) sum += (one[i] - other[i]) * (one[i] - other[i]);
+    return static_cast<float>(sum);
+  }
+};
+using DescriptorIndex = cvflann::KDTreeIndex<DescriptorDistance>;
+
 class RotationSearch {
  public:
-  RotationSearch(std::span<const Keypoints> images, const OverlayTest& accepts)
+  RotationSearch(const Borrowed<Keypoints>& images, const OverlayTest& accepts)
       : images_(images), accepts_(accepts) {
     for (std::uint32_t i = 0; i < images.size(); ++i) {
       for (std::uint32_t k = 0; k < images[i].points.size(); ++k) places_.emplace_back(i, k);
     }
-    all_.create(static_cast<int>(places_.size()), Keypoints::kNumbers, CV_32F);
-    float* to = all_.ptr<float>();
-    for (const Keypoints& image : images)
-      to = std::copy(image.descriptors.begin(), image.descriptors.end(), to);
+    all_.reserve(places_.size() * Keypoints::kNumbers);
+    for (std::size_t i = 0; i < images.size(); ++i) all_.append_range(images[i].descriptors);
   }
 
   std::vector<RotatedPair> run(Progress& progress,
@@ -119,7 +128,9 @@ class RotationSearch {
     if (places_.size() <= kNeighbours) return pairs;
     progress.add(0);           // shows the phase while the index is built
     cv::theRNG() = cv::RNG();  // the trees are random, and must not depend on earlier work
-    cv::flann::Index index(all_, cv::flann::KDTreeIndexParams(kTrees));
+    DescriptorIndex index({all_.data(), places_.size(), Keypoints::kNumbers},
+                          cvflann::KDTreeIndexParams(kTrees));
+    index.buildIndex();
     std::vector<std::vector<RotatedPair>> found(images_.size());
     oneapi::tbb::parallel_for(0U, static_cast<std::uint32_t>(found.size()), [&](std::uint32_t i) {
       throw_if_stopped();
@@ -147,23 +158,22 @@ class RotationSearch {
   // A short search misses some neighbours, but a pair needs only kFewestMatches of its many.
   static constexpr int kTrees = 2, kLeaves = 16;
 
-  void compare(cv::flann::Index& index, std::uint32_t image, const Keypoints& keypoints,
+  void compare(DescriptorIndex& index, std::uint32_t image, const Keypoints& keypoints,
                bool mirrored, std::vector<RotatedPair>& pairs) const {
     if (keypoints.points.size() < kFewestMatches) return;
-    cv::Mat queries, found, distances;
-    cv::Mat(keypoints.descriptors)
-        .reshape(1, static_cast<int>(keypoints.points.size()))
-        .convertTo(queries, CV_32F);
-    index.knnSearch(queries, found, distances, kNeighbours, cv::flann::SearchParams(kLeaves));
+    const cvflann::SearchParams effort(kLeaves);
+    cvflann::KNNUniqueResultSet<float> nearest(kNeighbours);
     std::map<std::uint32_t, std::vector<Match>> by_image;
-    for (int row = 0; row < found.rows; ++row) {
-      for (int k = 0; k < found.cols; ++k) {
-        const int number = found.at<int>(row, k);
-        if (number < 0) continue;
-        const auto [other, point] = places_[static_cast<std::size_t>(number)];
-        if (other == image) continue;
-        by_image[other].push_back(
-            {keypoints.points[static_cast<std::size_t>(row)], images_[other].points[point]});
+    for (std::size_t k = 0; k < keypoints.points.size(); ++k) {
+      nearest.clear();
+      index.findNeighbors(nearest, &keypoints.descriptors[k * Keypoints::kNumbers], effort);
+      std::array<int, kNeighbours> rows{};
+      std::array<float, kNeighbours> distances{};
+      nearest.sortAndCopy(rows.data(), distances.data(), kNeighbours);
+      for (const int row : rows) {
+        const auto [other, point] = places_[static_cast<std::size_t>(row)];
+        if (other != image)
+          by_image[other].push_back({keypoints.points[k], images_[other].points[point]});
       }
     }
     const std::size_t blocks =
@@ -182,16 +192,16 @@ class RotationSearch {
     }
   }
 
-  const std::span<const Keypoints> images_;
+  const Borrowed<Keypoints>& images_;
   const OverlayTest& accepts_;
   std::vector<std::pair<std::uint32_t, std::uint32_t>> places_;  // image and keypoint of each row
-  cv::Mat all_;
+  std::vector<std::uint8_t> all_;                                // the descriptors, one in each row
 };
 
 }  // namespace
 
-std::vector<RotatedPair> find_rotated_views(std::span<const Keypoints> images) {
-  if (images.empty()) return {};
+std::vector<RotatedPair> find_rotated_views(const Borrowed<Keypoints>& images) {
+  if (images.size() == 0) return {};
   Progress progress("rotate", images.size(), "images");
   const auto shares_most = [](const Overlay&, const RotatedPair& pair) {
     return pair.blocks >= kFewestBlocks && pair.share >= kLeastShare;
@@ -199,7 +209,7 @@ std::vector<RotatedPair> find_rotated_views(std::span<const Keypoints> images) {
   return find_overlays(images, shares_most, progress);
 }
 
-std::vector<RotatedPair> find_overlays(std::span<const Keypoints> images,
+std::vector<RotatedPair> find_overlays(const Borrowed<Keypoints>& images,
                                        const OverlayTest& accepts, Progress& progress,
                                        const std::function<bool(std::uint32_t)>& is_sought) {
   return RotationSearch(images, accepts).run(progress, is_sought);

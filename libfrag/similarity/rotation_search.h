@@ -7,10 +7,10 @@
 #include <complex>
 #include <cstdint>
 #include <functional>
-#include <span>
 #include <vector>
 
 #include "libfrag/base/progress.h"
+#include "libfrag/similarity/borrowed.h"
 #include "libfrag/similarity/keypoints.h"
 
 namespace frag {
@@ -23,9 +23,9 @@ struct RotatedPair {
   int share = 0;    // of these blocks, in thousandths, with keypoints that agree
 };
 
-// Pairs in order. Takes about 5 ms per image, and 80 KB of memory per image for an index.
+// Pairs in order. Takes about 5 ms per image, and 35 KB of memory per image for an index.
 // Errc::interrupted after a stop signal.
-std::vector<RotatedPair> find_rotated_views(std::span<const Keypoints> images);
+std::vector<RotatedPair> find_rotated_views(const Borrowed<Keypoints>& images);
 
 // Where keypoints say that one image lies on another: its place z, after any mirroring, is the
 // other's place factor * z + move. Places are as in Keypoint.
@@ -38,7 +38,7 @@ using OverlayTest = std::function<bool(const Overlay&, const RotatedPair&)>;
 
 // The same search, but `accepts` decides which pairs count. It is called on several threads.
 // Adds the images to `progress`. With `is_sought`, each pair has such an image.
-std::vector<RotatedPair> find_overlays(std::span<const Keypoints> images,
+std::vector<RotatedPair> find_overlays(const Borrowed<Keypoints>& images,
                                        const OverlayTest& accepts, Progress& progress,
                                        const std::function<bool(std::uint32_t)>& is_sought = {});
 

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 #include <utility>
 
 #include "libfrag/base/progress.h"
@@ -34,7 +35,7 @@ int inverse(int symmetry) {
 
 class ViewSearch {
  public:
-  explicit ViewSearch(std::span<const Sketch> sketches)
+  explicit ViewSearch(const Borrowed<Sketch>& sketches)
       : sketches_(sketches), partners_(sketches.size()) {}
 
   ViewPairs run(const std::function<bool(std::uint32_t)>& is_sought) {
@@ -203,7 +204,7 @@ class ViewSearch {
     return common;
   }
 
-  std::span<const Sketch> sketches_;
+  const Borrowed<Sketch>& sketches_;
   std::vector<std::vector<std::uint32_t>> partners_;  // images that may show the same view
 };
 
@@ -214,7 +215,7 @@ Sketch sketch_of(const Image& image) {
   return {view_of(means), outline_of(means)};
 }
 
-ViewPairs find_same_views(std::span<const Sketch> sketches,
+ViewPairs find_same_views(const Borrowed<Sketch>& sketches,
                           const std::function<bool(std::uint32_t)>& is_sought) {
   return ViewSearch(sketches).run(is_sought);
 }

@@ -9,10 +9,10 @@
 #include <algorithm>
 #include <cstdint>
 #include <functional>
-#include <span>
 #include <vector>
 
 #include "libfrag/image/image.h"
+#include "libfrag/similarity/borrowed.h"
 #include "libfrag/similarity/outline.h"
 #include "libfrag/similarity/view_matcher.h"
 
@@ -49,7 +49,7 @@ struct ViewPairs {
 // likeness that an image has with many others. Errc::interrupted
 // after a stop signal.
 // With `is_sought`, each pair has such an image.
-ViewPairs find_same_views(std::span<const Sketch> sketches,
+ViewPairs find_same_views(const Borrowed<Sketch>& sketches,
                           const std::function<bool(std::uint32_t)>& is_sought = {});
 
 }  // namespace frag
