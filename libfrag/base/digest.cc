@@ -68,6 +68,12 @@ void Sha256::update(std::string_view bytes) {
   require(EVP_DigestUpdate(impl_->context.get(), bytes.data(), bytes.size()));
 }
 
+void Sha256::update(const FileReader& file, std::uint64_t offset, std::uint64_t count) {
+  constexpr std::uint64_t kPiece = 128 << 10;  // stays in the processor's cache until it is hashed
+  for (std::uint64_t done = 0; done < count; done += kPiece)
+    update(file.read(offset + done, std::min(kPiece, count - done)));
+}
+
 std::string Sha256::hex() {
   const auto digest = impl_->finish();
   return hex_of({reinterpret_cast<const char*>(digest.data()), digest.size()});
@@ -80,10 +86,8 @@ std::string sha256_hex(std::string_view bytes) {
 }
 
 std::string sha256_of(const FileReader& file, std::uint64_t offset, std::uint64_t count) {
-  constexpr std::uint64_t kPiece = std::uint64_t{1} << 22;
   Sha256 digest;
-  for (std::uint64_t done = 0; done < count; done += kPiece)
-    digest.update(file.read(offset + done, std::min(kPiece, count - done)));
+  digest.update(file, offset, count);
   return digest.hex();
 }
 

@@ -13,6 +13,8 @@
 
 namespace frag {
 
+class FileReader;
+
 // Incremental SHA-256.
 class Sha256 {
  public:
@@ -22,6 +24,8 @@ class Sha256 {
   Sha256& operator=(Sha256&&) noexcept;
 
   void update(std::string_view bytes);
+  // With `count` bytes of a file from `offset`. Errc::bad_input if it ends earlier.
+  void update(const FileReader& file, std::uint64_t offset, std::uint64_t count);
   // 64 lower-case hexadecimal digits. Call it once; the object cannot be used afterwards.
   std::string hex();
 
@@ -37,7 +41,6 @@ std::string hex_of(std::string_view bytes);
 std::string sha256_hex(std::string_view bytes);
 
 // SHA-256 of `count` bytes of a file from `offset`, read in blocks.
-class FileReader;
 std::string sha256_of(const FileReader& file, std::uint64_t offset, std::uint64_t count);
 
 // The id that git gives a file with these bytes: 40 lower-case hexadecimal digits.

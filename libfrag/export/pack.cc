@@ -292,12 +292,8 @@ class Packer {
 }  // namespace
 
 StatedFile state_file(const fs::path& folder, const std::string& name) {
-  constexpr std::uint64_t kPiece = std::uint64_t{1} << 20;
   const FileReader file(folder / name);
-  Sha256 sha;
-  for (std::uint64_t at = 0; at < file.size(); at += kPiece)
-    sha.update(file.read(at, std::min(kPiece, file.size() - at)));
-  return {name, file.size(), sha.hex()};
+  return {name, file.size(), sha256_of(file, 0, file.size())};
 }
 
 PackResult pack(const PackOptions& options) {

@@ -61,12 +61,15 @@ void FileTransfer::fetch(const WantedBytes& wanted, const fs::path& path,
   // After wrong bytes, one mirror sends all, so that the fault can be traced.
   for (auto way = &FileTransfer::pull_in_pieces;; way = &FileTransfer::pull_all) {
     FileWriter file(path, kept);
+    Sha256 digest;
+    digest.update(FileReader(path), 0, kept);
     std::set<std::size_t> givers;
     try {
       givers = (this->*way)(
           wanted, kept,
           [&](std::string_view bytes) {
             file.write(bytes);
+            digest.update(bytes);
             if (step) step(bytes.size());
           },
           cancelled);
@@ -75,8 +78,7 @@ void FileTransfer::fetch(const WantedBytes& wanted, const fs::path& path,
       throw;
     }
     file.close();
-    const FileReader reader(path);
-    if (sha256_of(reader, 0, reader.size()) == wanted.sha256) return;
+    if (digest.hex() == wanted.sha256) return;
     if (kept == 0) wrong(givers, wanted.file);
     kept = 0;
   }
