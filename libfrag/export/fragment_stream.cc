@@ -9,6 +9,7 @@
 #include <numeric>
 #include <vector>
 
+#include "libfrag/base/processors.h"
 #include "libfrag/base/stop.h"
 #include "libfrag/dataset/renderer.h"
 #include "libfrag/image/render.h"
@@ -29,6 +30,8 @@ constexpr std::uint64_t kFewFragments = 256;
 // Otherwise the batch size in bytes, large because every batch decodes its sources again. (Sources
 // with one fragment are decoded once either way.)
 constexpr std::uint64_t kLargeBatch = std::uint64_t{256} << 20;
+// The most that a pack renders ahead while its sources are cached; more would only take memory.
+constexpr std::uint64_t kBatchBytesOfThread = std::uint64_t{8} << 20;
 
 struct Batch {
   std::size_t number = 0;          // index in the ring of batches
@@ -277,8 +280,9 @@ void stream_slots(const SourceStore& store, const PackOrder& order, std::uint64_
   const std::uint64_t held = order.window_bytes() + order.window_bytes() / 8;
   const bool fits = !order.drawn() || held <= memory_bytes / 4 * 3;
   FragmentRenderer renderer(store, fits ? std::max(held, memory_bytes / 4 * 3) : memory_bytes / 8);
+  const std::uint64_t small = std::min(memory_bytes / 8, kBatchBytesOfThread * usable_processors());
   const StreamMemory memory =
-      fits ? StreamMemory{memory_bytes / 8, 2, true} : StreamMemory{memory_bytes / 4 * 3, 1};
+      fits ? StreamMemory{small, 2, true} : StreamMemory{memory_bytes / 4 * 3, 1};
   stream_slots(renderer, order, from, memory, slots);
 }
 
