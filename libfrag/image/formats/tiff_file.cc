@@ -19,7 +19,7 @@ namespace {
 
 constexpr std::size_t kMostTiffDirectories = 1 << 20;
 
-std::vector<std::uint64_t> directory_offsets(TiffTags tags) {
+std::vector<std::uint64_t> directory_offsets(TiffTags& tags) {
   std::vector<std::uint64_t> offsets;
   std::set<std::uint64_t> seen;
   for (std::uint64_t at = tags.place(); seen.insert(at).second && !tags.next().empty();
@@ -69,10 +69,10 @@ void calibrate(LevelBlock& levels, const std::string& description) {
 class TiffFile final : public PagedFile {
  public:
   TiffFile(TiffBytes bytes, Decoder decoder)
-      : PagedFile(ImageFormat::tiff),
-        blocks_(std::move(bytes)),
-        offsets_(directory_offsets(blocks_.bytes().tags())),
-        decoder_(decoder) {
+      : PagedFile(ImageFormat::tiff), blocks_(std::move(bytes)), decoder_(decoder) {
+    TiffTags tags = blocks_.bytes().tags();
+    offsets_ = directory_offsets(tags);
+    is_truncated_ = tags.is_truncated();
     const TiffDirectory first = blocks_.describe(offsets_.front());
     description_ = first.scale.description;
     // The pages of a slide are levels, a label and an overview, in an order of its vendor.
@@ -90,6 +90,7 @@ class TiffFile final : public PagedFile {
   }
   PageInfo info(std::uint32_t page) const override { return described(page).info; }
   bool doubtful() const override { return blocks_.doubtful(); }
+  bool is_truncated() const override { return is_truncated_ && !pyramid_; }
   const char* unbounded(std::uint32_t page) const override {
     return described(page).pixels->base().unbounded();
   }
@@ -182,11 +183,11 @@ class TiffFile final : public PagedFile {
   }
 
   mutable TiffBlockReader blocks_;
-  const std::vector<std::uint64_t> offsets_;
+  std::vector<std::uint64_t> offsets_;
   const Decoder decoder_;
   std::string description_;  // of the first directory; in many stacks, the others have none
   bool in_stack_format_ = false;
-  bool pyramid_ = false;
+  bool pyramid_ = false, is_truncated_ = false;
   mutable std::mutex mutex_;
   mutable std::map<std::uint32_t, Page> described_;
 };

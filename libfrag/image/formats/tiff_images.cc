@@ -56,6 +56,7 @@ class TiffImages final : public PagedFile {
   }
 
   bool doubtful() const override { return directories_->doubtful(); }
+  bool is_truncated() const override { return directories_->is_truncated(); }
   std::size_t companions() const override { return layout_.companions.size(); }
 
  private:

@@ -22,9 +22,10 @@ std::uint32_t page_of_mask(const MaskedPage& source, std::uint32_t pages) {
   if (!traits_of(source.decoder).reads_mask_pages) return 0;
   if (pages == source.pages || source.pages == 0) return source.page;
   if (pages == 1 && (source.page == 0 || source.is_chosen)) return 0;
-  throw Error(Errc::bad_input, "it has " + count_of(pages, "page") + " and the image " +
-                                   std::to_string(source.pages) +
-                                   "; save a mask with one page for each page of the image");
+  throw Error(
+      Errc::bad_input,
+      "it has " + count_of(pages, "page") + " and the image " + std::to_string(source.pages) +
+          "; unless a file is truncated, save a mask with one page for each page of the image");
 }
 
 // ImageFile::info() refuses a page of other channels, unless one is picked.

@@ -65,11 +65,14 @@ std::uint64_t TiffTags::integer(const TiffTag& tag) const {
 std::vector<TiffTag> TiffTags::next() {
   const std::size_t count_bytes = offset_bytes_ == 8 ? 8 : 2, tag_bytes = 4 + 2 * offset_bytes_;
   const std::uint64_t first = next_ + count_bytes;
-  const std::uint64_t count = next_ == 0 ? 0 : number(read_(next_, count_bytes), 0, count_bytes);
-  next_ = 0;
+  if (next_ == 0) return {};
+  const std::string counted = read_(std::exchange(next_, 0), count_bytes);
+  const std::uint64_t count = number(counted, 0, count_bytes);
+  is_truncated_ = counted.size() < count_bytes;
   if (count == 0 || count > kMostTags) return {};
   const std::string tags = read_(first, count * tag_bytes + offset_bytes_);
-  if (tags.size() < count * tag_bytes + offset_bytes_) return {};
+  is_truncated_ = tags.size() < count * tag_bytes + offset_bytes_;
+  if (is_truncated_) return {};
   next_ = number(tags, count * tag_bytes, offset_bytes_);
 
   std::vector<TiffTag> found;

@@ -33,6 +33,8 @@ class TiffTags {
   // The tags of the next directory, that is, of the next page. Empty after the last one and if the
   // file is damaged or not a TIFF; never ends if the directories form a circle.
   std::vector<TiffTag> next();
+  // True if the file has ended before or within a directory that next() was to read.
+  bool is_truncated() const { return is_truncated_; }
   // The offset of the directory that next() reads.
   std::uint64_t place() const { return next_; }
   void go_to(std::uint64_t place) { next_ = place; }
@@ -49,7 +51,7 @@ class TiffTags {
 
   // Returns `count` bytes from `at`, or fewer at the end of the file.
   std::function<std::string(std::uint64_t at, std::uint64_t count)> read_;
-  bool little_endian_ = true;
+  bool little_endian_ = true, is_truncated_ = false;
   std::size_t offset_bytes_ = 4;  // 8 in a BigTIFF
   std::uint64_t next_ = 0;        // offset of the next directory; 0 for none
 };
