@@ -55,7 +55,7 @@ std::shared_ptr<OpenMask> open_mask_file(const fs::path& path, Decoder decoder, 
   if (!mask->stored) mask->image = ImageFile::from_path(path, decoder);
   const std::scoped_lock lock(g_stacks_mutex);
   if (g_keepers_of_stacks == 0 || mask->pages() < kFewestKeptPages) return mask;
-  g_kept_stacks.emplace_front(key, mask, path.extension() == ".npy" ? std::get<1>(key) : 0);
+  g_kept_stacks.emplace_front(key, mask, mask->stored ? mask->stored->bytes_in_memory : 0);
   close_surplus_stacks();
   return mask;
 }

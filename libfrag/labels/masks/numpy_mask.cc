@@ -89,6 +89,7 @@ class NumpyMask final : public StoredMask {
     height = shape[1];
     width = shape[2];
     numbers_ = array.numbers;
+    bytes_in_memory = numbers_.size();
   }
 
   void read(std::uint32_t page, const VisitRow& visit) override {

@@ -34,6 +34,7 @@ class StoredMask {
   std::int64_t height = 0;
   std::uint32_t pages = 1;
   std::vector<MaskColour> palette;  // empty: none
+  std::size_t bytes_in_memory = 0;  // of a format that is read as a whole
 
  protected:
   using Unpack = void (*)(const std::uint8_t* bytes, std::span<std::int64_t> numbers);
