@@ -35,6 +35,8 @@ int open_for_reading(const std::filesystem::path& path) {
 std::uint64_t size_of(int fd, const std::filesystem::path& path) {
   struct stat status {};
   if (::fstat(fd, &status) != 0) throw_errno("stat", path);
+  if (S_ISDIR(status.st_mode))
+    throw Error(Errc::bad_input, path.string() + ": this is a folder, but a file is needed");
   if (!S_ISREG(status.st_mode))
     throw Error(Errc::bad_input, path.string() + ": not a regular file");
   return static_cast<std::uint64_t>(status.st_size);
