@@ -89,15 +89,17 @@ LabelImage LabelImage::take_from(std::string_view& bytes, std::int64_t width, st
   LabelImage labels(width, height);
   for (std::size_t tile = 0; tile < labels.tiles(); ++tile) {
     const Box box = labels.box_of(tile);
-    for (std::int64_t end = 0; end < box.width * box.height; bytes.remove_prefix(kRunBytes)) {
-      require(bytes.size() >= kRunBytes);
+    std::size_t size = 0;
+    for (std::int64_t end = 0; end < box.width * box.height; size += kRunBytes) {
+      require(bytes.size() - size >= kRunBytes);
       Run run = 0;
-      std::memcpy(&run, bytes.data(), kRunBytes);
+      std::memcpy(&run, bytes.data() + size, kRunBytes);
       require(end_of_run(run) > end && end_of_run(run) <= box.width * box.height);
       end = end_of_run(run);
-      labels.runs_[tile].push_back(run);
     }
-    labels.runs_[tile].shrink_to_fit();
+    labels.runs_[tile].resize(size / kRunBytes);
+    std::memcpy(labels.runs_[tile].data(), bytes.data(), size);
+    bytes.remove_prefix(size);
   }
   return labels;
 }

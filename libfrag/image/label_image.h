@@ -11,6 +11,7 @@
 #include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "frag/render.h"
@@ -49,6 +50,8 @@ class LabelImage {
 
   // `numbers` is grey, of the tile's size.
   void set(std::size_t tile, const Image& numbers);
+  // The same from an image that is one tile.
+  void set(std::size_t tile, LabelImage numbers) { runs_[tile] = std::move(numbers.runs_.at(0)); }
   // Instead of set(), for the rows from the top to the bottom. `numbers` has width() of them.
   void add_row(std::int64_t y, const std::uint8_t* numbers);
   // Different numbers that occur must stay different.

@@ -11,11 +11,12 @@ LevelBlock join_levels(std::vector<LevelBlock> parts) {
   std::size_t channels = 0;
   for (const LevelBlock& part : parts) channels += part.channels;
   LevelBlock all(parts.front().width, parts.front().height, channels, parts.front().bits);
-  auto next = all.values.begin();
   for (std::int64_t y = 0; y < all.height; ++y) {
-    for (std::int64_t x = 0; x < all.width; ++x) {
-      for (const LevelBlock& part : parts) {
-        for (const double value : part.at(x, y)) *next++ = value;
+    double* to = all.at(0, y).data();
+    for (const LevelBlock& part : parts) {
+      for (const double& from : part.at(0, y)) {
+        for (std::int64_t x = 0; x < all.width; ++x) to[x * channels] = (&from)[x * part.channels];
+        ++to;
       }
     }
   }

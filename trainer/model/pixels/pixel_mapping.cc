@@ -124,14 +124,14 @@ ComputedPart PixelMapping::compute(std::size_t part, Parcel* parcel) const {
 void PixelMapping::take(std::size_t part, const ComputedPart& result) {
   const auto probabilities = result.get<float>("probabilities");
   std::span<const float> planes = probabilities;
-  for (const auto& [box, labels, depths] : tiles_of_result(result)) {
+  for (auto& [box, labels, depths] : tiles_of_result(result)) {
     Image classes = labels.part(box_within(box, box));
     if (scope_.region != nullptr) unlabel_outside(scope_.region->part(box), classes);
     const Box place = cells_under(box, LabelImage::kTile);
     const std::size_t tile = static_cast<std::size_t>(place.y) * map_.labels.tiles_per_row() +
                              static_cast<std::size_t>(place.x);
     map_.labels.set(tile, classes);
-    if (map_.depths) map_.depths->set(tile, depths.value().part(box_within(box, box)));
+    if (map_.depths) map_.depths->set(tile, std::move(depths).value());
     taken_pixels_ += area_of_box(box);
     if (!wanted_.probabilities) continue;
     const std::size_t count =
