@@ -43,7 +43,7 @@ class PagedFile {
     return std::nullopt;
   }
   virtual bool doubtful() const { return false; }
-  // The file ends before a further page that it announces; pages() does not count that one.
+  // The file ends before a further page that it announces.
   virtual bool is_truncated() const { return false; }
   virtual const char* unbounded(std::uint32_t) const { return nullptr; }
   virtual std::optional<int> label(std::uint32_t) const { return std::nullopt; }

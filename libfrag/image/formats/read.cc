@@ -125,10 +125,6 @@ bool within(const Box& box, const PageLevel& level) {
 }
 
 void check_page(const PagedFile& file, std::uint32_t page) {
-  if (page >= file.pages() && file.is_truncated()) {
-    throw Error(Errc::bad_input, "the file is truncated, and has only " +
-                                     count_of(file.pages(), "page") + " left; copy it again");
-  }
   if (page >= file.pages()) {
     throw Error(Errc::usage, "page " + std::to_string(page) +
                                  " does not exist; the file has pages 0 to " +
@@ -211,7 +207,13 @@ bool ImageFile::is_misread(const PageInfo& page) const {
 }
 
 std::uint32_t ImageFile::pages() const {
-  return file_->pages() + (file_->is_truncated() ? 1 : 0);
+  return file_->pages();
+}
+
+void ImageFile::require_all_pages() const {
+  if (!file_->is_truncated()) return;
+  throw Error(Errc::bad_input, "the file is truncated after " + count_of(pages(), "page") +
+                                   ", and announces more; copy or save it again");
 }
 
 std::size_t ImageFile::companions() const {

@@ -46,9 +46,11 @@ class ImageFile {
   bool is_misread(const PageInfo& page) const;
   // The number of images in a TIFF, frames in a GIF or WebP, or images in an IDX or CIFAR file;
   // else 1. A TIFF whose other pages are smaller copies of the first (an old form of pyramid) has
-  // one page with levels. A truncated stack has one more, which cannot be read: so its loss is
-  // reported, and a dataset that holds the pages before it still opens.
+  // one page with levels.
   std::uint32_t pages() const;
+  // Errc::bad_input if the file ends before a page that it announces. Whoever takes new files must
+  // call it; opening cannot, because a stored dataset may hold the pages that are left.
+  void require_all_pages() const;
   // The number of thumbnails, masks, labels and overviews in a TIFF, which are not pages.
   std::size_t companions() const;
 

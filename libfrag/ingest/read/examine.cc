@@ -115,6 +115,7 @@ class FileExaminer {
     try {
       prepare(entries_.front());
       open(result_.file.path);
+      file_->require_all_pages();
     } catch (const Error& error) {
       if (error.code() != Errc::bad_input) throw;
       result_.problems.push_back(error.notice());

@@ -71,6 +71,7 @@ class ChannelJoiner {
     if (!may_read(path)) throw Error(Errc::bad_input, "no permission to read it");
     const PreparedFile prepared = converted_if_needed(path);
     const ImageFile file = ImageFile::from_path(prepared.path, decoder_);
+    file.require_all_pages();
     for (std::uint32_t page = 0; page < file.pages(); ++page) {
       require_white(file, page, recipe_);
       const PageInfo info = file.info(page, {0});

@@ -199,8 +199,34 @@ def check_paper():
     assert bright > 240 and 50 < dim < 90, (bright, dim)
 
 
+def check_truncated_stacks():
+    """No reader takes what is left for a shorter stack, whatever program has written it."""
+    image, mask = discs(1, 64, 64)
+    forms = {
+        "plain": {},
+        "imagej": {"imagej": True},
+        "ome": {"ome": True},
+        "bare": {"metadata": None},
+    }
+    for form, options in forms.items():
+        files = [Path(form, name) for name in ("whole/a/x.tif", "dyes/a/x_1.tif", "dyes/a/x_2.tif")]
+        for file in files:
+            file.parent.mkdir(parents=True, exist_ok=True)
+            tifffile.imwrite(file, np.stack([image] * 8), photometric="minisblack", **options)
+            os.truncate(file, file.stat().st_size * 3 // 4)
+        tifffile.imwrite(f"{form}/x.tif", mask)
+        literal = "--no-survey --tile 32 --split train"
+        for line in (
+            f"frag cut {form}/whole {form}/one {literal}",
+            f"frag cut {form}/dyes {form}/two {literal} --channel-files _1,_2",
+            f"fragtrain measure {form}/whole --masks {form}/{{stem}}.tif",
+        ):
+            assert "truncated after 1 page" in run(line, status=3), line
+
+
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
+    check_truncated_stacks()
     check_against_scikit_image()
     check_bad_masks()
     check_study()

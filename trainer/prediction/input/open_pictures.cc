@@ -202,6 +202,7 @@ class FilePictures : public PictureSource {
         mark = " " + withdrawal_mark(sha256_of(made, 0, made.size()));
       }
       file = ImageFile::from_path(prepared.path, rules_.decoder);
+      file->require_all_pages();
       if (named.channel_files.empty()) require_all_channels(*file);
       if (file->pages() > 1) slices = slices_of_stack(prepared.path, file->pages());
       pages = pages_of(*file, named.page ? named.page : rules_.recipe.page);

@@ -7,7 +7,6 @@
 #include "libfrag/base/file.h"
 #include "libfrag/image/convert.h"
 #include "libfrag/image/formats/sample_range.h"
-#include "libfrag/image/formats/tiff_tags/tags.h"
 #include "tests/libfrag/image/vips_written.h"
 
 using namespace frag;
@@ -87,23 +86,6 @@ TEST_CASE("plain YCbCr becomes RGB") {
 TEST_CASE("an unknown compression is named, and not called damaged") {
   CHECK_THROWS_WITH(decode_image(with_stream(Image(4, 4, 1), "data", 50002, 1)),
                     Catch::Contains("JPEG XL") && !Catch::Contains("damaged"));
-}
-
-TEST_CASE("a truncated stack gives the pages that are left, and reports its loss") {
-  const TiffPage page{.width = 8, .height = 8, .pixels = std::string(64, 'a')};
-  const std::string whole = tiff_of({page, page, page});
-  REQUIRE(ImageFile::from_bytes(whole).pages() == 3);
-  TiffTags tags(whole);
-  for (const std::uint32_t left : {1U, 2U}) {
-    tags.next();
-    for (const std::size_t of_directory : {0, 1, 2, 20}) {
-      const ImageFile file = ImageFile::from_bytes(whole.substr(0, tags.place() + of_directory));
-      REQUIRE(file.pages() == left + 1);
-      CHECK(file.read(0).packed() == page.pixels);
-      CHECK_THROWS_WITH(file.info(left), Catch::Contains("truncated"));
-      CHECK_THROWS_WITH(file.read(left), Catch::Contains("truncated"));
-    }
-  }
 }
 
 TEST_CASE("a dye in the place of alpha can be picked, and must be") {
