@@ -84,7 +84,7 @@ ObjectTable ObjectOutput::measure(const Picture& picture, PixelMap& map,
   if (file_ || separated_) std::ranges::move(remarks, std::back_inserter(outcome.remarks));
   if (!file_) return table;
   const Footprint place = picture.footprint.value_or(Footprint());
-  outcome.more.blobs["table"] = table.bytes();
+  outcome.more.blobs["table"] = table.bytes(false);
   outcome.more.set<double>("place", {place.x, place.y, place.pixel_width, place.pixel_height,
                                      place.micrometres_per_pixel});
   return table;

@@ -9,7 +9,6 @@
 
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "trainer/data/compute_threads.h"
 #include "trainer/data/part_result.h"
 #include "trainer/evaluation/metrics/region_sizes.h"
 
@@ -30,13 +29,6 @@ void for_each_number(auto& table, const auto& visit) {
   for (auto& one : table.levels) {
     for (auto* member : {&one.sum, &one.ring, &one.saturated}) visit(*member);
   }
-}
-
-// Few of the 256 classes occur, and text for the others would be most of a small table.
-std::vector<double> without_last_zeros(const PerLabel<double>& all) {
-  std::vector<double> some(all.begin(), all.end());
-  while (!some.empty() && some.back() == 0) some.pop_back();
-  return some;
 }
 
 void remark_on_saturation(const ObjectTable& table, std::vector<PictureRemark>& remarks) {
@@ -99,14 +91,14 @@ void ObjectTable::erase_smaller(double least_area) {
   levels = std::move(kept);
 }
 
-std::string ObjectTable::bytes() const {
+std::string ObjectTable::bytes(bool with_lines) const {
   std::vector<double> numbers;
   for_each_number(*this, [&](auto member) { numbers.push_back(static_cast<double>(member)); });
   ComputedPart file{{{"objects", shapes.regions.size()},
                      {"channels", channels},
                      {"bits", bits},
-                     {"lengths", without_last_zeros(shapes.lengths)},
-                     {"crossings", without_last_zeros(shapes.crossings)}}};
+                     {"lengths", with_lines ? Json(shapes.lengths) : Json()},
+                     {"crossings", with_lines ? Json(shapes.crossings) : Json()}}};
   file.set("numbers", numbers);
   file.set("solidities", shapes.regions | std::views::transform(&ConnectedRegion::solidity) |
                              std::ranges::to<std::vector>());
@@ -122,11 +114,8 @@ ObjectTable ObjectTable::from_bytes(std::string bytes, std::size_t classes) {
   const auto numbers = file.get<double>("numbers");
   const auto count = json_get<std::size_t>(file.head, "objects", what);
   const auto by_class = [&](const char* key) {
-    const auto some = json_get<std::vector<double>>(file.head, key, what);
-    PerLabel<double> all{};
-    require(some.size() <= all.size());
-    std::ranges::copy(some, all.begin());
-    return all;
+    const bool is_left_out = file.head.contains(key) && file.head[key].is_null();
+    return is_left_out ? PerLabel<double>() : json_get<PerLabel<double>>(file.head, key, what);
   };
   ObjectTable table{{{}, by_class("lengths"), by_class("crossings")},
                     json_get<std::vector<std::string>>(file.head, "channels", what)};
@@ -154,19 +143,13 @@ ObjectTable measure_objects(const Picture& picture, const LabelImage& map, const
                             std::vector<PictureRemark>& remarks) {
   std::optional<FileLevels> file = levels_to_measure(picture, remarks);
   const auto table_of = [&](const ObjectMap& measured) {
-    ObjectTable table;
-    const auto add_levels = [&] {
-      for (const std::string& name : file->names()) table.channels.push_back(printable(name));
-      table.bits = file->bits();
-      table.levels =
-          measure_levels(measured, {[&](const Box& box) { return file->read(box); },
-                                    table.channels.size(), file->recorded(), file->part(),
-                                    picture.region.get(), ring, objects == nullptr});
-    };
-    side_by_side(file ? 2 : 1, [&](std::size_t task) {
-      if (task == 0) table.shapes = measure_shapes(measured, map);
-      if (task == 1) add_levels();
-    });
+    ObjectTable table{measure_shapes(measured, map)};
+    if (!file) return table;
+    for (const std::string& name : file->names()) table.channels.push_back(printable(name));
+    table.bits = file->bits();
+    table.levels = measure_levels(
+        measured, {[&](const Box& box) { return file->read(box); }, table.channels.size(),
+                   file->recorded(), file->part(), picture.region.get(), ring, objects == nullptr});
     return table;
   };
   ObjectTable table = objects != nullptr ? table_of(*objects) : table_of(regions_of(map));

@@ -24,7 +24,9 @@ struct ObjectTable {
 
   void erase_smaller(double least_area);
 
-  std::string bytes() const;
+  // Only a study needs the lengths and crossings of the test lines, which are most of a small
+  // table.
+  std::string bytes(bool with_lines = true) const;
   // Errc::bad_input if they are damaged.
   static ObjectTable from_bytes(std::string bytes, std::size_t classes);
 };
