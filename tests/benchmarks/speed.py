@@ -2,7 +2,6 @@
 """Times libfrag's commands beside their peers. A whole run writes docs/explanation/speed.md."""
 
 import argparse
-import functools
 import importlib.metadata
 import os
 import re
@@ -16,7 +15,7 @@ from typing import NamedTuple
 
 import inputs
 import rows
-import timing
+from timing import cost_of
 
 HERE = Path(__file__).resolve().parent
 PAGE = HERE.parents[1] / "docs/explanation/speed.md"
@@ -29,8 +28,6 @@ PEERS = {
     "PyTorch": "torch",
     "Flower": "flwr",
 }
-
-cost_of = functools.cache(timing.cost_of)  # some rows share a peer
 
 
 def three(numbers, digits):
