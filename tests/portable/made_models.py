@@ -17,9 +17,9 @@ sys.path = [str(OTHERS / "opencv"), *sys.path, str(OTHERS / "python")]
 sys.path.append(str(Path(__file__).resolve().parents[1] / "programs"))
 
 import numpy as np  # noqa: E402
-import onnxruntime  # noqa: E402
 import safetensors.numpy  # noqa: E402
 import torch  # noqa: E402
+from checked_onnx import session_of  # noqa: E402
 from PIL import Image  # noqa: E402
 from standing_grid import run  # noqa: E402
 
@@ -57,12 +57,6 @@ def changed(model, **recipe):
 
 def export(options="", status=0, form="portable -o model.onnx"):
     return run(f"fragtrain export {MODEL} --to {form} {options}", status)
-
-
-def session_of(file="model.onnx"):
-    options = onnxruntime.SessionOptions()
-    options.intra_op_num_threads, options.log_severity_level = 1, 4
-    return onnxruntime.InferenceSession(file, options)
 
 
 def as_input(pixels):

@@ -19,11 +19,10 @@ os.environ["OMP_WAIT_POLICY"] = "passive"
 import numpy as np
 import torch
 
-sys.path.append(os.path.join(os.environ.get("FRAG_OTHERS", "/nowhere"), "python"))
 try:
-    import onnxruntime
+    from checked_onnx import session_of
 except ModuleNotFoundError:
-    onnxruntime = None
+    session_of = None
     print("SKIPPED: FRAG_OTHERS names no folder with ONNX Runtime; see tests/install-others")
 
 TOLERANCE, ONNX_TOLERANCE = 1e-5, 1e-4
@@ -83,7 +82,7 @@ def check_other_sizes(model, module, said):
 
 
 def check_onnx(model, path, said):
-    runtime = onnxruntime.InferenceSession(str(path))
+    runtime = session_of(path)
     logits, = runtime.run(["logits"], {"pixels": said["exact"].astype(np.float32)})
     found = difference(said["exact_logits"], logits)
     print(f"{model}: ONNX Runtime differs by {found:.1e} of the largest logit")
@@ -95,7 +94,7 @@ def check(probe, model, channels, edge, steps):
         folder = Path(name)
         subprocess.run([probe, "export", model, channels, edge, steps, folder], check=True)
         said = read_safetensors(folder / "said.safetensors")
-        if onnxruntime:
+        if session_of:
             check_onnx(model, folder / "model.onnx", said)
         module = torch.jit.load(str(folder / "model.pt"))
     assert list(module.classes) == ["cells", 'fibres "long"', "grün"], module.classes

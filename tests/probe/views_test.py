@@ -21,8 +21,8 @@ sys.path.append(str(OTHERS))
 
 import cv2  # noqa: E402
 import numpy as np  # noqa: E402
-import onnxruntime  # noqa: E402
 import torch  # noqa: E402
+from checked_onnx import session_of  # noqa: E402
 from views_by_hand import classify  # noqa: E402
 
 from programs import program  # noqa: E402
@@ -44,7 +44,7 @@ def assert_close(found, expected):
 
 
 def check_onnx(folder, views, said):
-    session = onnxruntime.InferenceSession(str(export(folder, "onnx", "--forget-sources")))
+    session = session_of(export(folder, "onnx", "--forget-sources"))
     names = [output.name for output in session.get_outputs()]
     assert names == ["logits", "attention_1", "attention_2"], names
     outputs = session.run(None, dict(zip(EDGES, views, strict=True)))
@@ -81,7 +81,7 @@ def check_torchscript(folder, views, said):
 
 def check_by_hand(folder, all_counts=([1, 4, 9], [1, 1, 1], [1, 6, 9])):
     """Returns the views, the logits and the answer of `predict` for the last image."""
-    session = onnxruntime.InferenceSession(str(folder / "model.onnx"))
+    session = session_of(folder / "model.onnx")
     random = np.random.default_rng(1)
     for size, counts in zip(((100, 130), (20, 20), (201, 333)), all_counts, strict=True):
         cv2.imwrite(str(folder / "image.png"), random.integers(0, 256, (*size, 3), np.uint8))

@@ -126,7 +126,7 @@ def test_ci():
         taken("stages")
         Path(failing).write_text(PROJECT[failing] + "exit 1\n")
         assert run(".ci/run", status=1).count(f"FAILED: {part}\n") == 1, failing
-        assert taken("stages")["stages"] == "lint\nsite\nothers python opencv\n", failing
+        assert taken("stages")["stages"] == "lint\nsite\nothers python onnx opencv\n", failing
         assert started() == ["long", "low", "lower", "mirror"], failing
         Path(failing).write_text(PROJECT[failing])
 

@@ -6,7 +6,6 @@ import json
 import os
 import shutil
 import signal
-import sys
 import tempfile
 from pathlib import Path
 
@@ -108,13 +107,12 @@ def check_export():
     if not others.exists():
         print("SKIPPED: FRAG_OTHERS names no folder with ONNX Runtime")
         return
-    sys.path.append(str(others))
-    from onnxruntime import InferenceSession
+    from checked_onnx import session_of
 
     run("fragtrain export model --to onnx -o model.onnx")
     for name in "shirt/private0.png", "bag/private1.png":
         shutil.copy(f"new/{name}", "image.png")
-        _, found = classify(InferenceSession("model.onnx"), "image.png")
+        _, found = classify(session_of("model.onnx"), "image.png")
         answer = json.loads(run("fragtrain predict model image.png --json"))["images"][0]
         logits = np.log(list(answer["probabilities"].values()))
         assert np.ptp(logits - found[0]) < 0.1, (logits, found)

@@ -23,7 +23,7 @@ if not OTHERS.exists():
     print("SKIPPED: FRAG_OTHERS names no folder with ONNX Runtime")
     sys.exit(77)
 sys.path += [str(SOURCE / "tests/worker"), str(OTHERS)]
-import onnxruntime  # noqa: E402
+from checked_onnx import session_of  # noqa: E402
 from pip_workers import PipWorker  # noqa: E402
 
 import libfrag  # noqa: E402
@@ -168,7 +168,7 @@ def check_export():
     run("fragtrain predict model tile/images --map maps --precision full")
     image = tifffile.imread("tile/images/40.tif")
     stretched = np.interp(image, np.percentile(image, [0.5, 99.5]), [0, 255]).round()
-    session = onnxruntime.InferenceSession("model.onnx")
+    session = session_of("model.onnx")
     probabilities, depth = session.run(
         ["probabilities", "depth"], {"image": np.float32(stretched[None, None])}
     )
@@ -176,9 +176,7 @@ def check_export():
     numbers = manual["objects_of"](probabilities[0], depth[0, 0], **thresholds)
     assert precision(tifffile.imread("maps/40.tif.objects.tif"), numbers) > 0.95
     run("fragtrain export model --to onnx -o bare.onnx")
-    strict = onnxruntime.SessionOptions()
-    strict.add_session_config_entry("session.strict_shape_type_inference", "1")
-    bare = onnxruntime.InferenceSession("bare.onnx", strict)
+    bare = session_of("bare.onnx")
     (logits,) = bare.run(None, {"pixels": np.zeros([1, *bare.get_inputs()[0].shape[1:]], "f")})
     assert bare.get_outputs()[0].shape[1:] == list(logits.shape[1:]) and logits.shape[1] == 3
 

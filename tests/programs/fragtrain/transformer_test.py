@@ -19,8 +19,8 @@ if not OTHERS.exists():
 sys.path.append(str(OTHERS))
 
 import numpy as np  # noqa: E402
-import onnxruntime  # noqa: E402
 import torch  # noqa: E402
+from checked_onnx import session_of  # noqa: E402
 from PIL import Image  # noqa: E402
 from ports import free_port  # noqa: E402
 from safetensors_file import read_safetensors  # noqa: E402
@@ -123,7 +123,7 @@ class Lab:
         expected = features @ ours["head.weight"].T + ours["head.bias"]
         for form in ("torchscript", "onnx"):
             self.run("fragtrain", "export", self.weights, "--to", form, "-o", form)
-        session = onnxruntime.InferenceSession(str(self.folder / "onnx"))
+        session = session_of(self.folder / "onnx")
         by_onnx = torch.tensor(session.run(None, {"pixels": pixels.float().numpy()})[0])
         by_script = torch.jit.load(str(self.folder / "torchscript"))(pixels)
         distance = max((found - expected).abs().max() for found in (by_onnx, by_script))
