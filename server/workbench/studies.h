@@ -28,6 +28,10 @@ Json titles_of_table(const Project& project, const Json& table);
 // kind of table.
 Json plate_map_in_table(const Project& project, const Json& table);
 
+// The file specimens.csv of a study of that result alone, by the project's rule for specimens.
+// HttpError 404 if the project has no such rule.
+std::string table_of_specimens(const Project& project, int result);
+
 // As list_points(), with the number of the "result" of each, and without those of deleted results.
 // This and the next throw HttpError 409 unless the study is evaluated.
 Json list_points_of_study(Project& project, int study);
