@@ -251,8 +251,15 @@ void PredictRun::take(std::span<const Picture> pictures, PredictProgress& progre
   const auto analyse = [&](std::size_t i) {
     if (!damage[i] && !is_kept[i] && works[i].analyse) damage[i] = attempt(works[i].analyse);
   };
-  for_each_picture(pictures, analyse, kMostPixelsSideBySide);
+  // An analysed image holds its objects and their table until it is concluded, so only few may
+  // wait.
+  const auto at_once = 2 * static_cast<std::size_t>(compute_threads());
   for (std::size_t i = 0; i < pictures.size(); ++i) {
+    if (i % at_once == 0) {
+      for_each_picture(
+          pictures.subspan(i, std::min(at_once, pictures.size() - i)),
+          [&](std::size_t k) { analyse(i + k); }, kMostPixelsSideBySide);
+    }
     if (!damage[i]) damage[i] = attempt([&] { conclude(i); });
     if (const std::optional<Notice>& reason = damage[i]) leave_out(pictures[i].name, *reason);
   }
