@@ -99,7 +99,7 @@ Json PredictRun::compute_rest(const PredictReader& reader) {
   {
     PredictProgress progress("predict", reader.files(), options_, way_.to_shorten);
     reader.read(kept_ ? &*kept_ : nullptr,
-                {.take = [&](std::span<const Picture> pictures) { take(pictures, progress); },
+                {.take = [&](std::span<Picture> pictures) { take(pictures, progress); },
                  .left_out = std::bind_front(&PredictRun::leave_out, this),
                  .file_done = [&] { progress.end_file(); },
                  .take_kept = std::bind_front(&PredictRun::take_kept, this)});
@@ -208,7 +208,7 @@ void PredictRun::count(ImageOutcome outcome) {
   add(std::move(outcome));
 }
 
-void PredictRun::take(std::span<const Picture> pictures, PredictProgress& progress) {
+void PredictRun::take(std::span<Picture> pictures, PredictProgress& progress) {
   std::vector<ImageWork> works(pictures.size());
   std::vector<std::optional<Notice>> damage(pictures.size());
   std::vector<bool> is_kept(pictures.size());  // a page of a stack is read all the same
@@ -262,6 +262,9 @@ void PredictRun::take(std::span<const Picture> pictures, PredictProgress& progre
     }
     if (!damage[i]) damage[i] = attempt([&] { conclude(i); });
     if (const std::optional<Notice>& reason = damage[i]) leave_out(pictures[i].name, *reason);
+    // These two hold the image's file, with all blocks that were decoded to measure its levels.
+    pictures[i].levels = nullptr;
+    pictures[i].draw = nullptr;
   }
 }
 

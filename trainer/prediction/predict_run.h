@@ -104,7 +104,7 @@ class PredictRun {
   void open_files();
   void keep_for_study(const ImageOutcome& outcome);
   void finish_for_study();
-  void take(std::span<const Picture> pictures, PredictProgress& progress);
+  void take(std::span<Picture> pictures, PredictProgress& progress);
   void compute(const Picture& picture, ImageParts& parts, PredictProgress& progress);
   bool take_kept(const std::string& file_key, const std::string& name);
   void count(ImageOutcome outcome);

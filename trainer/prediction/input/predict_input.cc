@@ -313,7 +313,7 @@ void PredictReader::read(KeptWork* kept, const Calls& calls) const {
     marks_ += file.marks + " ";
     return [&calls, read_now, key = file.key, name = origin.name] {
       if (!calls.take_kept(key, name))
-        read_now([&](const Picture& one) { calls.take({&one, 1}); }, calls.left_out);
+        read_now([&](Picture one) { calls.take({&one, 1}); }, calls.left_out);
     };
   };
   read_ahead(sources_, side_by_side_, calls.take, calls.left_out, calls.file_done, read_file);

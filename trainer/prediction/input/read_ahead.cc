@@ -66,7 +66,7 @@ void read_ahead(const std::vector<std::unique_ptr<PictureSource>>& sources, bool
   std::int64_t pixels = 0;
   const auto hand_over = [&] {
     if (!pictures.empty())
-      handover.put([&visit, some = std::exchange(pictures, {})] { visit(some); });
+      handover.put([&visit, some = std::exchange(pictures, {})]() mutable { visit(some); });
     pixels = 0;
     handover.wait_until_taken();
     for (Handover::Call& call : std::exchange(after_pictures, {})) handover.put(std::move(call));

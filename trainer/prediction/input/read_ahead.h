@@ -12,7 +12,8 @@
 
 namespace frag::trainer {
 
-using VisitSome = std::function<void(std::span<const Picture> pictures)>;
+// It may free what they hold.
+using VisitSome = std::function<void(std::span<Picture> pictures)>;
 
 // Stands in for PictureSource::read(). Instead of reading, it may return a call for the other
 // thread.
