@@ -53,6 +53,7 @@ std::shared_ptr<OpenMask> open_mask_file(const fs::path& path, Decoder decoder, 
   auto mask = std::make_shared<OpenMask>();
   mask->stored = StoredMask::open(path, as_indices);
   if (!mask->stored) mask->image = ImageFile::from_path(path, decoder);
+  if (mask->image) mask->image->require_all_pages();
   const std::scoped_lock lock(g_stacks_mutex);
   if (g_keepers_of_stacks == 0 || mask->pages() < kFewestKeptPages) return mask;
   g_kept_stacks.emplace_front(key, mask, mask->stored ? mask->stored->bytes_in_memory : 0);

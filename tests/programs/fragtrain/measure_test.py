@@ -215,11 +215,14 @@ def check_truncated_stacks():
             tifffile.imwrite(file, np.stack([image] * 8), photometric="minisblack", **options)
             os.truncate(file, file.stat().st_size * 3 // 4)
         tifffile.imwrite(f"{form}/x.tif", mask)
+        Path(form, "intact").mkdir()
+        tifffile.imwrite(f"{form}/intact/x.tif", np.stack([image] * 8), photometric="minisblack")
         literal = "--no-survey --tile 32 --split train"
         for line in (
             f"frag cut {form}/whole {form}/one {literal}",
             f"frag cut {form}/dyes {form}/two {literal} --channel-files _1,_2",
             f"fragtrain measure {form}/whole --masks {form}/{{stem}}.tif",
+            f"fragtrain measure {form}/intact --masks {form}/whole/a/{{stem}}.tif --page 5",
         ):
             assert "truncated after 1 page" in run(line, status=3), line
 
