@@ -92,6 +92,7 @@ class PixelMethod final : public Method {
         "It gives the logits of each pixel of a square of " + window + " px" +
             (card().shrink > 1 ? ", which you shrink to " + edge + " px" : "") +
             (task_of(card().target).has_depths ? ", and after the classes that of its depth" : "") +
+            (card().half_turn ? ". Unlike the model, it does not average two views" : "") +
             ". For whole images, export it as portable.\n"};
   }
 

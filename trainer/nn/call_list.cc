@@ -92,6 +92,7 @@ Json calls_of_maps(const models::Model& model, const ModelCard& card) {
   Json calls = describe_lists(card, {{"0", std::move(list)}});
   calls["input"].erase("window");
   calls["maps"] = {{"described", described}, {"shrink", card.shrink}, {"cell", models::kUnetCell}};
+  if (card.half_turn) calls["maps"]["half_turn"] = true;
   return calls;
 }
 

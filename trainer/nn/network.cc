@@ -529,6 +529,10 @@ void Network::set_temperature(double temperature) {
   impl_->card.temperature = temperature;
 }
 
+void Network::set_half_turn(bool half_turn) {
+  impl_->card.half_turn = half_turn;
+}
+
 void Network::set_thresholds(const ObjectThresholds& thresholds) {
   impl_->card.objects = thresholds;
 }

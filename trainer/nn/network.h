@@ -228,7 +228,8 @@ class Network {
 
   // These two are for a network of pixels, which takes none of the calls for fragments above.
   // `image` has its channels and bits, and edges that are multiples of kUnetStride. With 2 or 8
-  // `views`, as in probabilities(). side_by_side() may call it. Throws NoNumbers as logits().
+  // `views`, as in probabilities(); the card's `half_turn` adds each view turned by 180 degrees.
+  // side_by_side() may call it. Throws NoNumbers as logits().
   PixelAnswers map_pixels(const Image& image, int views = 1);
   // Multiplies the odds of each class by its factor, which is positive. Not once it is packed.
   void weigh_classes(std::span<const double> factors);
@@ -247,6 +248,7 @@ class Network {
   // These change the card. See fitted_temperature() in metrics/calibration.h, and data/texture.h.
   void set_temperature(double temperature);
   void set_thresholds(const ObjectThresholds& thresholds);
+  void set_half_turn(bool half_turn);
   void set_colours(ColourNumbers colours);
   void set_precision(Precision precision);
   void set_textures(std::optional<TextureDistribution> textures);

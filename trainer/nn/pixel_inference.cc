@@ -12,6 +12,7 @@
 #include <cmath>
 #include <fstream>
 #include <mutex>
+#include <set>
 #include <vector>
 
 #include "libfrag/base/stop.h"
@@ -58,6 +59,14 @@ at::Tensor in_symmetry(at::Tensor x, int symmetry, bool back) {
   return transposes && back ? x.transpose(2, 3) : x;
 }
 
+// The first `views` symmetries, and with `half_turn` each of them turned by 180 degrees.
+std::set<int> symmetries_of(int views, bool half_turn) {
+  std::set<int> all;
+  for (int symmetry = 0; symmetry < views; ++symmetry)
+    all.insert({symmetry, half_turn ? symmetry ^ (kMirrorX | kMirrorY) : symmetry});
+  return all;
+}
+
 // The probabilities, and then the depth if there is one.
 at::Tensor answers_of(const at::Tensor& logits, std::int64_t classes) {
   if (logits.size(1) == classes) return logits.softmax(1);
@@ -83,7 +92,8 @@ PixelAnswers Network::map_pixels(const Image& image, int views) {
   };
   const std::int64_t classes = std::ssize(card().classes);
   at::Tensor sum;
-  for (int symmetry = 0; symmetry < views; ++symmetry) {
+  const std::set<int> symmetries = symmetries_of(views, card().half_turn);
+  for (const int symmetry : symmetries) {
     throw_if_stopped();
     const at::Tensor seen =
         in_symmetry(x, symmetry, false).contiguous(at::MemoryFormat::ChannelsLast);
@@ -91,7 +101,7 @@ PixelAnswers Network::map_pixels(const Image& image, int views) {
     const at::Tensor own = in_symmetry(answers_of(logits.to(at::kFloat), classes), symmetry, true);
     sum = symmetry == 0 ? own : sum.add_(own);
   }
-  if (views > 1) sum.div_(views);
+  if (symmetries.size() > 1) sum.div_(std::ssize(symmetries));
   return {finite_floats(sum.slice(1, 0, classes)), finite_floats(at::cat(features, 1)),
           finite_floats(sum.slice(1, classes))};
 }

@@ -55,11 +55,18 @@ def _map(network: Network, entry: Json, parcel: Batch) -> Iterator[tuple[str, by
     def describe(maps: Tensor) -> None:
         planes.append(functional.avg_pool2d(maps, maps.shape[2] * cell // parcel.levels.shape[1]))
 
-    with torch.no_grad():
-        logits = network(parcel.normalised(network.calls), describe=describe)
     has_depths = network.calls["input"].get("depths")
-    probabilities = (logits[:, :-1] if has_depths else logits).contiguous().softmax(1).cpu()
-    depths = logits[:, -1:].sigmoid().cpu() if has_depths else None
+
+    def answers_of(logits: Tensor) -> Tensor:
+        of_classes = (logits[:, :-1] if has_depths else logits).contiguous().softmax(1)
+        return torch.cat([of_classes, logits[:, -1:].sigmoid()], 1) if has_depths else of_classes
+
+    with torch.no_grad():
+        levels = parcel.normalised(network.calls)
+        answers = answers_of(network(levels, describe=describe)).cpu()
+        if network.calls["maps"].get("half_turn"):
+            answers = (answers + answers_of(network(levels.flip(2, 3))).flip(2, 3).cpu()) / 2
+    probabilities, depths = (answers[:, :-1], answers[:, -1:]) if has_depths else (answers, None)
     features = torch.cat(planes, 1)[0].cpu().numpy()
     image = _cells_under(entry["image"], cell * shrink)
     for tile in entry["tiles"]:

@@ -68,6 +68,7 @@ Json to_json_for_others(const ModelCard& card) {
   if (card.pixel_sizes) json["pixel_sizes"] = to_json(*card.pixel_sizes);
   if (card.pads) json["pad"] = true;
   if (card.shrink > 0) json["shrink"] = card.shrink;
+  if (card.half_turn) json["half_turn"] = true;
   if (task_of(card.target).has_depths) {
     json["objects"] = {{"least_depth", card.objects.least_depth},
                        {"prominence", card.objects.prominence},
@@ -180,6 +181,7 @@ ModelCard model_card_from_json(const Json& json, const std::string& what) {
             what,
             "key \"shrink\" must be from 1 to " + std::to_string(kMostShrink) +
                 ", with a recipe and at most 255 classes");
+    card.half_turn = json_get_or(json, "half_turn", false, what);
     if (json.contains("labels"))
       card.labels = label_rule_from_json(json["labels"], what + ": key \"labels\"");
     if (json.contains("objects")) {

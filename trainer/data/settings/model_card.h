@@ -29,6 +29,7 @@
 //   "colours"       the number of each class's colour, by name; absent: the number of the class
 //   "shrink"        it gives a class to each pixel, and sees images this many times smaller
 //   "labels"        with "shrink": how the masks of its training were read
+//   "half_turn"     with "shrink": its maps are the mean of two views, the second turned by 180°
 //   "objects"       with "shrink": it also gives depths, and these are its ObjectThresholds
 //   "verdict"       the figures of its verdict (evaluation/verdict/verdict.h)
 // If "model" is "torchscript", also "module_sha256": the digest of the module's file. "recipe"
@@ -126,6 +127,7 @@ struct ModelCard {
 
   std::int64_t shrink = 0;  // at least 1 for a network of pixels, and else 0
   LabelRule labels = {};    // for such a network
+  bool half_turn = false;   // such a network also maps each image turned by 180 degrees
   TrainingFiles files = {};
   ObjectThresholds objects = {};  // for a network of objects
 

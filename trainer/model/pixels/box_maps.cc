@@ -90,7 +90,8 @@ std::int64_t shrink_of(const PixelClassifier& classifier) {
 double seconds_of_pixel(const PixelClassifier& classifier) {
   constexpr double kOfNetwork = 1.1e-6, kOfFilters = 2.5e-6, kOverlapOfFragments = 2;
   const auto square = [](std::int64_t edge) { return static_cast<double>(edge * edge); };
-  if (classifier.network) return kOfNetwork / square(classifier.card.shrink);
+  if (classifier.network)
+    return (classifier.card.half_turn ? 2 : 1) * kOfNetwork / square(classifier.card.shrink);
   if (!classifier.patches) return kOfFilters;
   const Network& encoder = classifier.encoder.value();
   const auto operations = static_cast<double>(encoder.operations(encoder.input_near(kPatchTile)));

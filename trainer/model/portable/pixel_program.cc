@@ -203,14 +203,20 @@ std::vector<Term> map_by_network(const Network& network, const Planes& image, st
   if (card.shrink > 1)
     seen = seen.with(
         (seen.levels.then("avg_pool2d", {Integers{card.shrink, card.shrink}}) + 0.5).then("floor"));
-  const Term logits =
-      steps.logits(network.layers(), normalised_for(card, seen), tile / card.shrink);
+  const std::int64_t edge = tile / card.shrink;
+  const auto half_turned = [&](const Term& x) {
+    return both_ways(x, steps.constant(at::eye(edge).flip(0)));
+  };
+  Term views = normalised_for(card, seen);
+  if (card.half_turn) views = joined({views, half_turned(views)}, 0);
+  const Term logits = steps.logits(network.layers(), views, edge);
   const std::int64_t classes = std::ssize(card.classes);
   std::vector<Term> maps = task_of(card.target).has_depths
                                ? std::vector{softmax_of_planes(logits.part(1, 0, classes)),
                                              logits.part(1, classes, 1).then("sigmoid")}
                                : std::vector{softmax_of_planes(logits)};
   for (Term& map : maps) {
+    if (card.half_turn) map = (map.part(0, 0, 1) + half_turned(map.part(0, 1, 1))) * 0.5;
     if (card.shrink > 1) map = map.then("upsample_bilinear2d", {Integers{tile, tile}, false});
   }
   return maps;

@@ -6,9 +6,11 @@
 #include <cmath>
 #include <cstddef>
 #include <cstdint>
+#include <opencv2/core.hpp>
 #include <vector>
 
 #include "libfrag/image/formats/read.h"
+#include "libfrag/image/mat.h"
 #include "libfrag/image/resize.h"
 #include "tests/support/support.h"
 #include "trainer/model/pixels/pixel_mapping.h"
@@ -129,6 +131,25 @@ TEST_CASE("with all views, a turned image has the turned map", "[network_tiles]"
   };
   CHECK(gap_with(8) < 1e-3);
   CHECK(gap_with(1) > 0.01);
+}
+
+TEST_CASE("a half turn averages the maps of the image and of the turned image", "[network_tiles]") {
+  constexpr std::size_t kPixels = 48UL * 32;
+  const Image image = tissue_strip(48, 32);
+  Image turned(48, 32, 3);
+  cv::rotate(as_mat(image), as_mat(turned), cv::ROTATE_180);
+  Network network = random_unet(1);
+  const int views = GENERATE(1, 2, 8);
+  const std::vector<float> upright = network.map_pixels(image, views).probabilities,
+                           other = network.map_pixels(turned, views).probabilities;
+  network.set_half_turn(true);
+  const std::vector<float> both = network.map_pixels(image, views).probabilities;
+  float gap = 0;
+  for (std::size_t i = 0; i < both.size(); ++i) {
+    const std::size_t opposite = i / kPixels * kPixels + kPixels - 1 - i % kPixels;
+    gap = std::max(gap, std::abs(both[i] - (upright[i] + other[opposite]) / 2));
+  }
+  CHECK(gap < 1e-4);
 }
 
 TEST_CASE("a factor changes the odds of its class at every pixel", "[network_tiles]") {
