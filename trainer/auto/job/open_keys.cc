@@ -78,6 +78,16 @@ void keep_encoder(Json& plan) {
   local.update({{"freeze", "backbone"}, {"learning_rate", kRateOnDepths}, {"weight_decay", 0}});
 }
 
+// Whether the job states how its nodes take their steps, or how their results are joined.
+bool alters_rounds(const Json& keys) {
+  const auto states = [](const Json& table, std::initializer_list<const char*> names) {
+    return std::ranges::any_of(names, [&](const char* name) { return table.contains(name); });
+  };
+  return states(keys, {"rounds", "rule", "compression"}) || keys["sample"].contains("count") ||
+         states(keys["local"],
+                {"steps", "epochs", "batch", "optimizer", "momentum", "weight_decay"});
+}
+
 // Takes from the plan what would contradict the stated keys, or has a default that follows them.
 void give_way(Json& plan, const Json& keys) {
   const Json& stated = keys["local"];
@@ -176,6 +186,7 @@ Json OpenKeys::plan_maps(const JobGround& ground, double seconds) {
   MapJob job{.from = keys_.value("from", ""),
              .workforce = ground.workforce,
              .keeps_levels = true,
+             .is_altered = alters_rounds(keys_),
              .model = model.c_str()};
   if (job.from.empty() && natural_channels(catalog) <= 3) require_usual_weights(true, job.from);
 

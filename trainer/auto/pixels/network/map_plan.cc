@@ -79,11 +79,12 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
   constexpr double kLeastStepsOfNode = 100, kStepsTogether = 20, kStepsAlone = 100;
   const std::int64_t nodes = std::clamp<std::int64_t>(
       std::llround(job.steps / kLeastStepsOfNode), 1, std::min(job.workforce.workers, kMostNodes));
-  // A short training lacks steps more than large batches. So nodes halve theirs, and the
-  // aggregator's momentum lengthens what they agree on.
-  const std::int64_t batch = job.scale.batch() / (nodes == 1 ? 1 : 2);
-  const Json rule = nodes == 1 ? Json{{"name", "mean"}}
-                               : Json{{"name", "fedavgm"}, {"momentum", 0.5}, {"average", 0}};
+  // Muon needs half of AdamW's steps, but whole batches. Nodes with only a few of those lack steps
+  // more, so they take AdamW and halve their batches. That also suits more of a user's own keys.
+  constexpr double kLeastStepsOfMuon = 300;
+  const bool uses_muon =
+      nodes == 1 || (!job.is_altered && job.steps / workers_in_quorum(nodes) >= kLeastStepsOfMuon);
+  const std::int64_t batch = job.scale.batch() / (uses_muon ? 1 : 2);
   const double own_steps = job.steps * static_cast<double>(job.scale.batch()) /
                            static_cast<double>(batch) / workers_in_quorum(nodes);
   const double share_of_batch = static_cast<double>(batch) / static_cast<double>(job.scale.batch());
@@ -94,8 +95,11 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
                                       .refines = job.share_of_rate < 1},
                                      job.workforce);
   const double rounds = std::ceil(own_steps / round.steps);
-  // Muon needs half of AdamW's steps. The short rounds of several nodes are made for AdamW.
-  const double rate = (nodes == 1 ? 0.02 : 1e-3) * job.share_of_rate;
+  // The aggregator's momentum lengthens what the nodes agree on. A high one lags by several rounds.
+  const double momentum = uses_muon && rounds >= 2 * kLeastRounds ? 0.7 : 0.5;
+  const Json rule = nodes == 1 ? Json{{"name", "mean"}}
+                               : Json{{"name", "fedavgm"}, {"momentum", momentum}, {"average", 0}};
+  const double rate = (uses_muon ? 0.02 : 1e-3) * job.share_of_rate;
   Json keys{{"name", name}, {"model", job.model}};
   if (!job.from.empty()) keys["from"] = job.from;
   keys.update({{"input", job.scale.input},
@@ -105,7 +109,7 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
   Json local{{"batch", batch},
              {"shrink", job.scale.shrink},
              {"learning_rate", std::round(1e5 * rate) / 1e5}};
-  if (nodes == 1) local["optimizer"] = "muon";
+  if (uses_muon) local["optimizer"] = "muon";
   // A few boxes show neither the borders of a class nor how its staining varies.
   local["augment"] = std::string(job.keeps_levels ? models::kUnetAugment : kWideAugment) +
                      (job.pastes ? ",stain" : "");

@@ -54,6 +54,7 @@ struct MapJob {
   std::uint64_t seed = 1;
   bool pastes = false;        // parts of fragments into each other, which makes borders
   bool keeps_levels = false;  // they tell the classes apart, so they vary only a little
+  bool is_altered = false;    // the user's keys replace some of the planned length and settings
   const char* model = models::kUnet;
   std::string augment = {};  // empty: it follows from the two above
 };

@@ -44,8 +44,8 @@ TEST_CASE("a short training of pixels is not spread over many workers", "[map_pl
 }
 
 TEST_CASE("the results of a quorum have the fragments of one machine", "[map_plan]") {
-  const auto [workers, rounds, count] = GENERATE(
-      table<int, std::string, std::string>({{1, "12", "600"}, {2, "60", "60"}, {4, "40", "60"}}));
+  const auto [workers, rounds, count] = GENERATE(table<int, std::string, std::string>(
+      {{1, "12", "600"}, {2, "30", "120"}, {4, "20", "120"}, {8, "20", "60"}}));
   CHECK_THAT(
       plan_map_job({.scale = {2, 160}, .from = "", .steps = 1200, .workforce = {workers}}, "maps"),
       Catch::Contains("rounds = " + rounds + "\n") && Catch::Contains("count = " + count + "\n"));
@@ -63,7 +63,11 @@ TEST_CASE("each optimiser of pixels gets its own learning rate", "[map_plan]") {
   MapJob job{.scale = {1, 160}, .from = "", .steps = 1000, .share_of_rate = 0.5, .workforce = {1}};
   CHECK_THAT(plan_map_job(job, "maps"),
              Catch::Contains("muon") && Catch::Contains("learning_rate = 0.01\n"));
-  job.workforce = {4};
+  job.workforce = {2};
+  CHECK_THAT(plan_map_job(job, "maps"), Catch::Contains("muon") && Catch::Contains("batch = 6") &&
+                                            Catch::Contains("momentum = 0.7"));
+  job.is_altered = GENERATE(false, true);
+  if (!job.is_altered) job.workforce = {8};
   CHECK_THAT(plan_map_job(job, "maps"),
              !Catch::Contains("muon") && Catch::Contains("learning_rate = 0.0005\n"));
 }
