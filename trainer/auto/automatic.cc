@@ -125,9 +125,12 @@ class AutoRun {
         tell_status(request_.model.string() + " can be used now. " + kind_.second_stage +
                     " to improve it; if you stop that, the same command continues");
       }
-      train(stage->hold_out());
+      const auto train = [this](const NetworkJob& job) {
+        run_job(job, request_.model / kModelTraining, grid_.get());
+      };
+      stage->hold_out(train);
       stage->compare();
-      train(stage->go_on());
+      stage->go_on(train);
     }
     expect_phase("training", 0);
     MadeClassifier made = write_model(task_->judge());
@@ -170,10 +173,6 @@ class AutoRun {
       if (error.code() == Errc::interrupted) throw;
       tell_note(file.string() + " is not written: " + error.what());
     }
-  }
-
-  void train(const std::optional<NetworkJob>& job) const {
-    if (job) run_job(*job, request_.model / kModelTraining, grid_.get());
   }
 
   // The weights come last, since they mark the model as complete.

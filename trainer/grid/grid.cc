@@ -249,6 +249,11 @@ void Grid::remove(std::int64_t job) {
   }
 }
 
+void Grid::remove_job_named(const std::string& name) {
+  if (const std::optional<Json> job = persist([&] { return job_named(name); }))
+    remove(job->at("job"));
+}
+
 void Grid::remove_computed() {
   if (computed_) remove(*computed_);
   computed_.reset();

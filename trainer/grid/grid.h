@@ -97,6 +97,8 @@ class Grid {
   // last version. `phase` names its progress.
   std::string train(const GridData& data, const rounds::JobSpec& job, std::string weights,
                     const std::string& phase);
+  // Removes the owner's job of that name, if the grid still has it.
+  void remove_job_named(const std::string& name);
 
   // Removes the jobs that have computed, and with them the copies that no training has read.
   void finish();

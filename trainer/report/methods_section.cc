@@ -76,6 +76,13 @@ constexpr Work kWilson{
     "Wilson EB (1927). Probable inference, the law of succession, and statistical inference. "
     "Journal of the American Statistical Association 22, 209-212."};
 
+std::string sentences_after_test(const LearnedOn& more) {
+  return (more.networks > 1 ? " The test was a cross-validation with " +
+                                  count_of(more.networks, "network") + ". One of them then"
+                            : " After the test, the network") +
+         " went on to learn from all " + count_of(more.images, "image") + ".";
+}
+
 class Methods {
  public:
   explicit Methods(const Report& report) : report_(report), card_(report.card) {}
@@ -307,8 +314,7 @@ class Methods {
                           ? "Each specimen was tested with the thresholds that the "
                             "other held-out specimens favoured."
                           : "The test used the usual thresholds of 0.40 and 0.15.") +
-          " After the test, the network went on to learn from all " +
-          count_of(more->images, "image") + ".");
+          sentences_after_test(*more));
     }
   }
 
@@ -324,6 +330,9 @@ class Methods {
         "It learned from fragments of " + std::to_string(card_.input * card_.shrink) + " px" +
         (card_.shrink > 1 ? ", shrunk by a factor of " + std::to_string(card_.shrink) : "") +
         ", with the sum of the cross entropy and the Dice loss on their labelled pixels.");
+    if (card_.half_turn)
+      sentences_.emplace_back(
+          "Its predictions for each image and for that image turned by 180 degrees were averaged.");
     if (task_of(card_.target).has_depths) describe_separation();
     if (chosen("odds").empty()) return;
     sentences_.push_back(
@@ -363,8 +372,7 @@ class Methods {
                     "each specimen was mapped by the network unless the other specimens clearly "
                     "favoured the simpler one."
                   : "The same images had favoured the network over a simpler classifier.") +
-          " After the test, the network went on to learn from all " +
-          count_of(more->images, "image") + ".");
+          sentences_after_test(*more));
     }
     const std::string omitted = of_pixels::omitted_text(verdict);
     sentences_.push_back(

@@ -53,8 +53,9 @@ const OF_OBJECTS = {
     Images.`,
   model: `Model
 
-    With masks or outlines, the training compares the objects in held-out images with your labels.
-    The average precision (AP) is 1 if all match, and each missed or invented object lowers it.
+    With masks or outlines of at least five specimens, the training compares the objects in
+    held-out images with your labels. The average precision (AP) is 1 if all match, and each missed
+    or invented object lowers it.
 
     Strokes can only test whether the painted pixels get their class. So look at the outlines in the
     next step, and paint on their mistakes.`,

@@ -26,6 +26,7 @@ const PHASES = {
   choose: "Comparing classifiers",
   try: "Trying settings",
   judge: "Testing what was trained",
+  folds: "Training networks for the test",
   refining: "Learning from all images",
   describe: "Describing the training images",
   similar: "Testing with similar images held out",

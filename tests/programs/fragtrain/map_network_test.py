@@ -35,6 +35,13 @@ def held_out(model):
     return {row["image"] for row in csv.DictReader(Path(model, "held-out.csv").open())}
 
 
+def unlearned(model):
+    """The images that the network for a warm start has not learned from."""
+    learned = json.loads(Path(model, "auto-training/tested.json").read_text())["learned"]
+    rows = map(json.loads, Path(model, "dataset.frag/sources.jsonl").read_text().splitlines())
+    return {row["name"] for row in rows if row["pixels"] not in learned}
+
+
 def figures(model, more=""):
     return json.loads(run(f"fragtrain eval {model} new --threads 1 --json {more}"))["verdict"]
 
@@ -65,17 +72,15 @@ def check_training():
     verdict, choices = record_of("model")
     assert choices["model"]["chosen"] == "the network", choices
     more = verdict["learned_on"]
-    assert (verdict["images"], more["tested_images"], more["images"]) == (2, 4, 6), verdict
+    assert (verdict["images"], more["tested_images"], more["images"]) == (6, 4, 6), verdict
+    assert more["networks"] == 3 and len(held_out("model")) == 6
     assert verdict["mean_iou_interval"][0] < verdict["mean_iou"]
     assert figures("model")["mean_iou"] > max(0.8, first + 0.05)
     assert figures("model", "--views 8")["mean_iou"] > 0.8
     for words in "U-Net", "unless the other specimens clearly favoured the simpler one":
         assert words in Path("model/report.html").read_text()
     assert "Training has used 6" in run("fragtrain eval model six --split train")
-
-    # The tested network has not seen the images of the verdict.
-    tested = "model/auto-training/tested.json"
-    assert len(json.loads(Path(tested).read_text())["learned"]) == 4 == 6 - len(held_out("model"))
+    assert len(unlearned("model")) == 2
 
 
 def check_maps():
@@ -98,13 +103,13 @@ def check_maps():
 
 
 def check_warm_start():
-    before, held = record_of("model")[0]["learned_on"], held_out("model")
+    before, held = record_of("model")[0]["learned_on"], unlearned("model")
     write_phases("six", [6])
     run(f"{TRAIN} --force --warm-start")
     verdict, choices = record_of("model")
     assert choices["network"]["chosen"] == "that of the last run"
     assert verdict["learned_on"]["tested_fragments"] > before["tested_fragments"]
-    assert held_out("model") <= held | {"images/6.tif"}
+    assert held_out("model") == unlearned("model") <= held | {"images/6.tif"}
 
     def continues(line):
         plan = json.loads(run(f"{line} --force --warm-start --dry-run --json"))
@@ -126,6 +131,19 @@ def check_classifier_stays():
     assert choices["model"]["chosen"] == "the classifier stays", choices
     assert "learned_on" not in verdict and verdict["images"] == 2, "the third has made that choice"
     assert "--views" in run("fragtrain predict stays specks/images --views 8", status=2)
+
+
+def check_folds():
+    """Time that three small images cannot fill tests each of them, against a guess without it."""
+    write_phases("three", range(3))
+    run(f"fragtrain auto three -o folded {AUTO} --minutes 2")
+    verdict, choices = record_of("folded")
+    assert choices["model"]["chosen"] == "the network", choices
+    assert (verdict["images"], verdict["learned_on"]["networks"]) == (3, 3), verdict
+    masks = [np.array(Image.open(file)) for file in Path("three/masks").iterdir()]
+    shares = np.array([np.mean(mask == masks[0].max()) for mask in masks])
+    guesses = (shares.sum() - shares) / 2
+    assert np.isclose(verdict["guess"]["share_error"], np.abs(shares - guesses).mean()), verdict
 
 
 def check_on_request():
@@ -196,3 +214,4 @@ with tempfile.TemporaryDirectory() as work:
     check_maps()
     check_warm_start()
     check_classifier_stays()
+    check_folds()

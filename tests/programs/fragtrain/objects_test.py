@@ -12,6 +12,7 @@ from pathlib import Path
 import numpy as np
 import tifffile
 from discs import discs, precision, rows_of, write_discs
+from safetensors_file import read_safetensors
 from services import Service, until
 from standing_grid import StandingGrid, ask, run
 
@@ -29,7 +30,8 @@ from pip_workers import PipWorker  # noqa: E402
 import libfrag  # noqa: E402
 
 AUTO = "--per object --from-scratch --independent --threads 1"
-TRAIN = f"fragtrain auto cells -o model {AUTO} --minutes 0.4"
+# So few labels cannot fill that time. It gives a cross-validation, and a model with two views.
+TRAIN = f"fragtrain auto cells -o model {AUTO} --minutes 15"
 
 
 def write_boxes(kind):
@@ -98,10 +100,15 @@ def check_refusals():
 
 
 def check_training():
-    """It is killed after its first job."""
-    with Service("auto", TRAIN) as auto:
-        until(Path("model/auto-training/tested.json").exists, "the first job")
-        auto.kill()
+    """It is killed after its first job, and again after the last one before its test."""
+    training, written = Path("model/auto-training"), {}
+    for awaited in "folds/*.safetensors", "tested.key":
+        with Service("auto", TRAIN) as auto:
+            until(lambda awaited=awaited: any(training.glob(awaited)), awaited)
+            auto.kill()
+        before = written
+        written = {one: one.stat().st_mtime_ns for one in training.glob("folds/*.safetensors")}
+        assert before.items() <= written.items(), "no fold is trained twice"
     record = json.loads(run(f"{TRAIN} --json"))
     assert "its training was stopped" in str(record["choices"])
     verdict = record["verdict"]
@@ -109,9 +116,29 @@ def check_training():
     held = rows_of("model/held-out.csv")
     masks = [tifffile.imread(f"cells/{row['image'].replace('images', 'masks')}") for row in held]
     assert verdict["objects"]["labelled"] == sum(mask.max() for mask in masks)
-    assert len(held) == 9 - verdict["learned_on"]["tested_images"]
-    for words in "Its found objects", "watershed", "Caicedo":
+    more = verdict["learned_on"]
+    assert (len(held), more["networks"], more["tested_images"]) == (9, 3, 6), verdict
+    assert len(written) == 2 and not (training / "folds").exists()
+    assert read_safetensors(Path("model/weights.safetensors"))[1]["half_turn"]
+    for words in "Its found objects", "watershed", "Caicedo", "with 3 networks", "180 degrees":
         assert words in Path("model/report.html").read_text()
+
+
+def check_plans():
+    """What is tested, and how, follows from the specimens and the time."""
+    for images, options, is_tested, folds, has_views in (
+        (4, "--minutes 15", False, None, True),
+        (6, "", True, "2 further networks for the test", False),
+        (6, "--minutes 0.01", True, None, False),
+        (9, "", True, None, False),
+        (9, "--minutes 14", True, "2 further networks for the test", False),
+    ):
+        write_discs(f"of-{images}", range(images))
+        plan = run(f"fragtrain auto of-{images} -o plan {AUTO} {options} --dry-run --json")
+        choices = {one["topic"]: one for one in json.loads(plan)["choices"]}
+        assert ("test it;" in choices["training"]["reason"]) == is_tested, choices
+        assert choices.get("folds", {}).get("chosen") == folds, choices
+        assert ("views" in choices) == has_views, choices
 
 
 def check_answers():
@@ -134,6 +161,16 @@ def check_answers():
     assert tested["average_precision"] > 0.7, tested
 
 
+def train_on_grid():
+    """It is killed between its two jobs, and still removes the first."""
+    line = f"fragtrain auto cells -o shared {AUTO} --minutes 0.01 --invitation anna.json"
+    with Service("auto", f"{line} --workers-only") as auto:
+        until(Path("shared/auto-training/tested.key").exists, "the first job")
+        auto.kill()
+    run(f"{line} --workers-only")
+    assert sum("auto " in job["name"] for job in ask("/v1/jobs")["jobs"]) == 1
+
+
 def check_ways():
     """The image has several parts."""
     write_discs("wide", [30], 48, 2400)
@@ -150,8 +187,7 @@ def check_ways():
                 until(lambda name=name: name in str(ask("/v1/grid")), "the worker")
                 run(f"{line} {name}.csv --invitation anna.json --workers-only")
                 if name == "pip":
-                    shared = "--minutes 0.01 --invitation anna.json --workers-only"
-                    run(f"fragtrain auto cells -o shared {AUTO} {shared}")
+                    train_on_grid()
                     assert "taken" in Path("pip.log").read_text().partition("the job has ended")[2]
             areas = [[row["area_px2"] for row in rows_of(f"{one}.csv")] for one in (name, "plain")]
             assert len(areas[0]) == len(areas[1]) and np.mean(np.equal(*areas)) > 0.95, name
@@ -237,6 +273,7 @@ with tempfile.TemporaryDirectory() as work:
     check_labels()
     check_second_cut()
     check_refusals()
+    check_plans()
     check_training()
     check_answers()
     check_export()

@@ -5,7 +5,6 @@
 #include <cmath>
 #include <utility>
 
-#include "libfrag/base/file.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/text.h"
@@ -58,10 +57,10 @@ class ObjectStage final : public UnetStage {
     choose_start(true);
   }
 
-  std::optional<NetworkJob> hold_out() override {
+  void hold_out(const Train& train) override {
     if (task_.grid != nullptr) tell_workers(*task_.grid);
     plan(0);
-    return job_before_test();
+    train_before_test(train);
   }
 
   void compare() override {
@@ -69,18 +68,15 @@ class ObjectStage final : public UnetStage {
     test_.verdict = judge(test_.trial);
     if (tested_share_ < 1)
       test_.verdict.warnings.push_back(warning_of_sample(tested_share_, false));
-    if (!held_.empty() && task_.images.are_one_group(sources_))
-      test_.verdict.warnings.push_back(warning_of_one_group());
   }
 
-  std::optional<NetworkJob> go_on() override {
+  void go_on(const Train& train) override {
     objects_ = of_all_;
-    thresholds_.least_area = of_all_.least_area;
-    return job_on_all([this](PixelClassifier made) {
+    train(job_on_all([this](PixelClassifier made) {
       made.shares = mean_shares(test_.trial);
       classifier_ = std::move(made);
       if (test_.verdict.maps) test_.verdict.maps->learned_on.value().fragments = fragments_;
-    });
+    }));
   }
 
   // These two after the last job.
@@ -101,7 +97,6 @@ class ObjectStage final : public UnetStage {
     objects_ = require_objects_in(training_);
     area_.is_sparse = area_.lacks_borders = false;
     scale_ = scale_within(of_all_.shrink(), area_.edge);  // both jobs must have the same
-    thresholds_.least_area = objects_.least_area;
     reason_for_scale_ = "the " + count_of(of_all_.count, "labelled object") + " are typically " +
                         format_fixed(of_all_.width, 0) + " px wide";
   }
@@ -110,22 +105,24 @@ class ObjectStage final : public UnetStage {
 
   bool keeps_levels() const override { return false; }
 
-  Network finished(const std::string& weights,
-                   const std::vector<Window>& /*learned*/) const override {
+  Network finished(const std::string& weights, const std::vector<Window>& learned) const override {
+    const std::vector<std::uint32_t> sources = sources_of(learned);
+    const LabelledObjects known =
+        sources == sources_    ? of_all_
+        : sources == training_ ? objects_
+                               : measure_labelled_objects(*task_.images.data().folder, sources);
     Network network = network_in(weights);
-    network.set_thresholds(thresholds_);
+    network.set_thresholds({thresholds_.least_depth, thresholds_.prominence, known.least_area});
     return network;
   }
 
   void test() {
-    const TestedNetwork& tested = tested_.value();
-    Network network = packed(finished(read_file(tested.weights), {}));
-    const std::vector<Window> held = windows_in(windows_, held_),
-                              some = windows_for(network, held, kMostTestedPixels);
-    TestedObjects made = test_objects(network, task_.images, some);
+    const std::vector<Window> held = windows_in(windows_, tested_sources()),
+                              some = windows_to_test();
+    TestedObjects made = test_objects(folds_of(some, true), task_.images);
     thresholds_ = made.thresholds;
     test_ = std::move(made.test);
-    test_.trial.learned_on = {training_.size(), tested.fragments, sources_.size()};
+    test_.trial.learned_on = learned_on();
     tested_share_ = pixels_in(some) / pixels_in(held);
     tell_choice({"thresholds",
                  "depth " + format_fixed(thresholds_.least_depth, 2) + ", prominence " +
@@ -163,6 +160,7 @@ class TaskOfObjects final : public LearningTask {
     MapTask task = map_task_of(prepared_, images_);
     task.target = Target::object;
     task.usual_seconds = kUsualSecondsOfObjects;
+    task.least_groups = kGroupsToTestObjects;
     stage_.emplace(task);
     return true;
   }

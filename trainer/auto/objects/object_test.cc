@@ -8,7 +8,6 @@
 #include <tuple>
 #include <utility>
 
-#include "trainer/auto/pixels/network/mapped_windows.h"
 #include "trainer/auto/plan/rules.h"
 #include "trainer/prediction/objects/separation.h"
 #include "trainer/prediction/planes.h"
@@ -64,7 +63,8 @@ class MappedObjects {
 };
 
 // The usual ones come first.
-std::vector<ObjectThresholds> candidates_around(const ObjectThresholds& usual) {
+std::vector<ObjectThresholds> candidates_of(const Network& network) {
+  const ObjectThresholds& usual = network.card().objects;
   std::vector all{usual};
   for (const double depth : {0.2, 0.4, 0.55, 0.7}) {
     for (const double prominence : {0.04, 0.08, 0.15, 0.25}) {
@@ -107,29 +107,32 @@ std::size_t best_candidate(const Precisions& all, const std::vector<std::uint32_
 
 }  // namespace
 
-TestedObjects test_objects(Network& network, const LabelledImages& images,
-                           const std::vector<Window>& windows) {
-  const ModelCard& card = network.card();
-  const std::vector<std::uint32_t> sources = sources_of(windows);
+TestedObjects test_objects(std::vector<HeldOutFold> folds, const LabelledImages& images) {
+  const ModelCard& card = folds.front().network.card();
+  const std::vector<std::uint32_t> sources = sources_of(folds);
   const std::vector<std::uint32_t>& groups = images.data().groups;
-  const std::vector<ObjectThresholds> candidates = candidates_around(card.objects);
   Precisions precisions;
   for (const std::uint32_t source : sources) precisions[source];
-  map_windows(network, images, windows, {}, "choose",
-              [&](const Picture& picture, const auto& tiles) {
-                const MappedObjects mapped(card, images, picture, tiles);
-                for (const ObjectThresholds& one : candidates)
-                  precisions.at(picture.source.value()).push_back(mapped.precision(one));
-              });
+  for (auto& [network, windows] : folds) {
+    map_windows(network, images, windows, {}, "choose",
+                [&](const Picture& picture, const auto& tiles) {
+                  const MappedObjects mapped(card, images, picture, tiles);
+                  for (const ObjectThresholds& one : candidates_of(network))
+                    precisions.at(picture.source.value()).push_back(mapped.precision(one));
+                });
+  }
   ImageTests tests(images, sources, card.classes);
-  map_windows(network, images, windows, {}, "judge",
-              [&](const Picture& picture, const auto& tiles) {
-                const std::uint32_t source = picture.source.value();
-                const std::size_t fair = best_candidate(precisions, groups, groups[source]);
-                MappedObjects(card, images, picture, tiles)
-                    .add_to(tests.of(source).front(), picture, tiles, candidates[fair]);
-                tests.complete(source);
-              });
+  for (auto& [network, windows] : folds) {
+    map_windows(
+        network, images, windows, {}, "judge", [&](const Picture& picture, const auto& tiles) {
+          const std::uint32_t source = picture.source.value();
+          const std::size_t fair = best_candidate(precisions, groups, groups[source]);
+          MappedObjects(card, images, picture, tiles)
+              .add_to(tests.of(source).front(), picture, tiles, candidates_of(network)[fair]);
+          tests.complete(source);
+        });
+  }
+  const std::vector<ObjectThresholds> candidates = candidates_of(folds.front().network);
   TestedObjects made{candidates[best_candidate(precisions, groups, std::nullopt)],
                      std::move(tests).joined([&](std::uint32_t source, auto own, PixelTest& all) {
                        own.front().move_to(all, images.coverage_of(source));

@@ -5,8 +5,8 @@
 
 #include <vector>
 
+#include "trainer/auto/pixels/network/mapped_windows.h"
 #include "trainer/auto/pixels/pixel_test.h"
-#include "trainer/auto/pixels/windows.h"
 
 namespace frag::trainer {
 
@@ -16,8 +16,7 @@ struct TestedObjects {
   PixelTest test;
 };
 
-// The network is packed, and its card has the usual thresholds.
-TestedObjects test_objects(Network& network, const LabelledImages& images,
-                           const std::vector<Window>& windows);
+// There is at least one fold, and the cards of their networks have the usual thresholds.
+TestedObjects test_objects(std::vector<HeldOutFold> folds, const LabelledImages& images);
 
 }  // namespace frag::trainer

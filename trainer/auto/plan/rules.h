@@ -172,6 +172,9 @@ inline constexpr double kIouToStayWithStrokes = 0.05;
 // The share of the images that tests it, and the groups among them if there are enough.
 inline constexpr double kShareOfTestedMaps = 0.2;
 inline constexpr std::size_t kTestedGroups = 3;
+// Time that the labels cannot fill goes to further networks, each of which holds out other groups,
+// until this many groups are tested.
+inline constexpr std::size_t kCrossValidatedGroups = 10;
 // The edge of its input and its batch, if the images are large enough.
 inline constexpr std::int64_t kInputOfMaps = 160, kBatchOfMaps = 6;
 // Images are shrunk as long as a line crosses the thinnest class in this many pixels on average.
@@ -188,6 +191,8 @@ inline constexpr double kShareOfBorders = 0.02;
 inline constexpr double kLeastStepsOfMaps = 100, kPassesOfMasks = 200, kPassesOfStrokes = 30;
 // Its training takes no more than these unless the user has given time: about 1,000 steps.
 inline constexpr double kUsualSecondsOfMaps = 250;
+// From this time on, accuracy counts for more than fast maps, so these average two views.
+inline constexpr double kSecondsForHalfTurn = 900;
 // The share of the steps that comes before the test, and that of the learning rate after it.
 inline constexpr double kShareBeforeTest = 0.55, kRateAfterTest = 0.7;
 // A warm start takes this share of the steps.
@@ -197,6 +202,9 @@ inline constexpr double kMostTestedPixels = 50e6, kMostDescribedPixels = 12e6;
 
 // A network of objects has no model before it, and trains for about 2,000 steps by default.
 inline constexpr double kUsualSecondsOfObjects = 500;
+// With fewer groups it is not tested. A held-out one is then often of a kind that the others lack,
+// so its figure would say little about the delivered network.
+inline constexpr std::size_t kGroupsToTestObjects = 5;
 // It sees typical objects at least this wide, and shrinks images by at most that factor.
 inline constexpr double kPixelsAcrossObject = 16;
 inline constexpr std::int64_t kMostShrinkOfObjects = 8;

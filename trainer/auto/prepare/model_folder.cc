@@ -45,9 +45,10 @@ bool continues(const fs::path& model, const DataRequest& request) {
 }
 
 void forget_progress(const fs::path& training) {
-  for (const char* name : {kTrainingCommand, kTrainingFirstStage, kTrainingTestedKey})
+  for (const char* name :
+       {kTrainingCommand, kTrainingFirstStage, kTrainingTestedKey, kTrainingGridJobs})
     fs::remove(training / name);
-  remove_tree(training / kTrainingProgress);
+  for (const char* name : {kTrainingProgress, kTrainingFolds}) remove_tree(training / name);
 }
 
 }  // namespace

@@ -23,7 +23,9 @@ inline constexpr const char* kTrainingProgress = "progress";
 inline constexpr const char* kTrainingFirstStage = "first-stage.safetensors";  // until it has ended
 inline constexpr const char* kTrainingTested = "tested.safetensors";  // for a network of pixels
 inline constexpr const char* kTrainingTestedRecord = "tested.json";
-inline constexpr const char* kTrainingTestedKey = "tested.key";  // until it has ended
+inline constexpr const char* kTrainingTestedKey = "tested.key";    // until it has ended
+inline constexpr const char* kTrainingGridJobs = "grid-jobs.txt";  // their names, until it ends
+inline constexpr const char* kTrainingFolds = "folds";  // the networks that only serve the test
 // Holds the results of the last run until those of the next one are complete.
 inline constexpr const char* kModelPrevious = "previous";
 

@@ -39,13 +39,15 @@ class NetworkStage {
   NetworkStage(const NetworkStage&) = delete;
   NetworkStage& operator=(const NetworkStage&) = delete;
 
-  // The job on all groups but those that will test it. Absent if no group can be spared, or if a
-  // run that was stopped has trained it.
-  virtual std::optional<NetworkJob> hold_out() = 0;
+  using Train = std::function<void(const NetworkJob&)>;
+
+  // Trains it on all groups but those that will test it. It runs no job if no group can be spared,
+  // or if a run that was stopped has got beyond that.
+  virtual void hold_out(const Train& train) = 0;
   // With the first model, on the held-out groups.
   virtual void compare() = 0;
-  // The job in which it also learns from those, if it has one.
-  virtual std::optional<NetworkJob> go_on() { return std::nullopt; }
+  // Lets it learn from the held-out groups too, if the stage does that.
+  virtual void go_on(const Train& /*train*/) {}
 };
 
 // The model that a task has so far, with its test. It refers to the task.

@@ -27,7 +27,8 @@ Json keys(const Verdict& verdict) {
                           {"tested_fragments", more->tested_fragments},
                           {"images", more->images},
                           {"fragments", more->fragments},
-                          {"images_by_classifier", more->images_by_classifier}};
+                          {"images_by_classifier", more->images_by_classifier},
+                          {"networks", more->networks}};
   }
   for (const ClassVerdict& one : verdict.classes) {
     Json row{{"name", one.name}, {"groups", one.groups}};
@@ -62,9 +63,13 @@ Verdict read(const Json& figures, const std::vector<std::string>& classes,
       const auto count = [&](const char* key) {
         return json_get<std::uint64_t>(figures["learned_on"], key, what);
       };
-      verdict.maps->learned_on = {count("tested_images"), count("tested_fragments"),
-                                  count("images"), count("fragments"),
-                                  count("images_by_classifier")};
+      verdict.maps->learned_on = {
+          count("tested_images"),
+          count("tested_fragments"),
+          count("images"),
+          count("fragments"),
+          count("images_by_classifier"),
+          json_get_or<std::uint64_t>(figures["learned_on"], "networks", 1, what)};
     }
   }
   for (const Json& row : json_get<Json>(figures, "classes", what)) {

@@ -98,10 +98,15 @@ std::string omitted_text(const Verdict& verdict) {
 }
 
 std::string sentence_on_learning(const LearnedOn& more) {
-  return "The tested network had learned from " + count_of(more.tested_fragments, "fragment") +
-         " of " +
-         (more.tested_images == 1 ? "one other image"
-                                  : "the other " + count_of(more.tested_images, "image")) +
+  const std::string folds =
+      more.networks == 1 ? ""
+                         : "In a cross-validation, " + format_count(more.networks) +
+                               " networks were trained alike and tested on different specimens. ";
+  return folds + (folds.empty() ? "The tested network" : "One of them") + " had learned from " +
+         count_of(more.tested_fragments, "fragment") + " of " +
+         (more.tested_images == 1
+              ? "one other image"
+              : (folds.empty() ? "the other " : "") + count_of(more.tested_images, "image")) +
          ". The delivered one went on to " + format_count(more.fragments) + " fragments of all " +
          format_count(more.images) +
          ", so it is usually a little better, but it could not be tested again.";

@@ -28,10 +28,13 @@ std::string signed_percent(double share) {
 
 std::vector<std::string> short_sentences(const Verdict& verdict) {
   if (!verdict.objects) {
-    return {verdict.maps
-                ? "No object is labelled in the tested images, so counts and sizes are untested."
-                : "No image could be spared for a test, so counts and sizes are untested.",
-            "Label the objects of another specimen."};
+    if (verdict.maps) {
+      return {"No object is labelled in the tested images, so counts and sizes are untested.",
+              "Label the objects of another specimen."};
+    }
+    return {
+        "There are too few specimens for a test, so counts and sizes are untested.",
+        "Label objects in at least five specimens, or test other labelled images with frag eval."};
   }
   const ObjectRatings& objects = *verdict.objects;
   const std::optional<Interval>& interval = objects.precision.interval;

@@ -52,6 +52,7 @@ struct LearnedOn {
                 tested_fragments = 0;       // that the tested network had learned from
   std::uint64_t images = 0, fragments = 0;  // the same for the delivered one
   std::uint64_t images_by_classifier = 0;   // that count with a map of the classifier before it
+  std::uint64_t networks = 1;  // were tested: the others were trained alike, without other images
 };
 
 // Each vector below `classes` has one entry or row per item, or is empty if it is unknown. If the

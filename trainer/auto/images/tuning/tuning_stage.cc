@@ -197,24 +197,24 @@ void TuningStage::follow(Learned& learned, double seconds) {
   seconds_ = seconds;
 }
 
-std::optional<NetworkJob> TuningStage::hold_out() {
+void TuningStage::hold_out(const Train& train) {
   choose_colours(*learned_);
-  return NetworkJob{.data = data(),
-                    .key = key_,
-                    .phase = "training",
-                    .plan =
-                        [this](const std::string& name, const Workforce& workforce) {
-                          budget_.workforce = workforce;
-                          if (uses_grid() && task_.grid->has_pip_workers()) budget_.may_mix = false;
-                          return plan_training(budget_, seconds_, name);
-                        },
-                    .begin =
-                        [this](const JobFile& job) {
-                          tell_choice({"training", describe_job(job, budget_.fragments),
-                                       "as " + (task_.folder / kTrainingJob).string() + " says"});
-                          tell_times(job.job, job.input.value_or(budget_.encoder.input));
-                        },
-                    .take = [this](const std::string& weights) { tuned_ = bare_network(weights); }};
+  train({.data = data(),
+         .key = key_,
+         .phase = "training",
+         .plan =
+             [this](const std::string& name, const Workforce& workforce) {
+               budget_.workforce = workforce;
+               if (uses_grid() && task_.grid->has_pip_workers()) budget_.may_mix = false;
+               return plan_training(budget_, seconds_, name);
+             },
+         .begin =
+             [this](const JobFile& job) {
+               tell_choice({"training", describe_job(job, budget_.fragments),
+                            "as " + (task_.folder / kTrainingJob).string() + " says"});
+               tell_times(job.job, job.input.value_or(budget_.encoder.input));
+             },
+         .take = [this](const std::string& weights) { tuned_ = bare_network(weights); }});
 }
 
 // Of the images that are held back.

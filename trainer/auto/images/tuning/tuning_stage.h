@@ -49,7 +49,7 @@ class TuningStage final : public NetworkStage {
   // It will train for about that time. If the network stays, it changes the classifier, and the
   // probabilities of the held-out rows. `learned` must outlive it.
   void follow(Learned& learned, double seconds);
-  std::optional<NetworkJob> hold_out() override;
+  void hold_out(const Train& train) override;
   void compare() override;
 
  private:

@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 #include <numeric>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -97,6 +98,21 @@ std::vector<std::uint32_t> sources_to_test(std::span<const LabelledSource> all,
   }
   std::ranges::sort(best.sources);
   return best.sources;
+}
+
+std::vector<std::vector<std::uint32_t>> further_folds(std::vector<LabelledSource> all,
+                                                      const std::vector<std::uint32_t>& first,
+                                                      std::uint64_t seed) {
+  std::vector<std::vector<std::uint32_t>> folds;
+  std::set<std::uint32_t> tested;  // groups
+  for (std::vector<std::uint32_t> fold = first;; folds.push_back(fold)) {
+    for (const LabelledSource& one : all) {
+      if (std::ranges::binary_search(fold, one.source)) tested.insert(one.group);
+    }
+    for (LabelledSource& one : all) one.may_test = !tested.contains(one.group);
+    fold = sources_to_test(all, seed);
+    if (fold.empty() || tested.size() >= kCrossValidatedGroups) return folds;
+  }
 }
 
 }  // namespace frag::trainer

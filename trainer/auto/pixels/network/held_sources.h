@@ -21,4 +21,10 @@ struct LabelledSource {
 // nearly the same. Empty if no images can be spared.
 std::vector<std::uint32_t> sources_to_test(std::span<const LabelledSource> all, std::uint64_t seed);
 
+// The further folds of a cross-validation whose first fold is `first`: each holds out other groups,
+// chosen in the same way, until kCrossValidatedGroups are tested or no more can be spared.
+std::vector<std::vector<std::uint32_t>> further_folds(std::vector<LabelledSource> all,
+                                                      const std::vector<std::uint32_t>& first,
+                                                      std::uint64_t seed);
+
 }  // namespace frag::trainer

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "libfrag/base/events.h"
-#include "libfrag/base/file.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/text.h"
@@ -120,7 +119,7 @@ double MapStage::seconds_before() const {
 }
 
 void MapStage::expect() const {
-  for (const char* phase : {"features", "choose", "validate"})
+  for (const char* phase : {"features", "choose", "validate", "folds"})
     expect_phase(phase, 0);  // they come first
   expect_phase("training", scale_.seconds_of_steps(steps_in(task_.seconds - seconds_before())));
 }
@@ -140,7 +139,7 @@ bool MapStage::follows(PixelsLearned& learned, LearnAgain learn_again) {
 
 Network MapStage::finished(const std::string& weights, const std::vector<Window>& learned) const {
   if (!area_.is_sparse) return network_in(weights);
-  const auto weighed = [&weights](std::span<const double> factors) {
+  const auto weighed = [&](std::span<const double> factors) {
     Network network = network_in(weights);
     network.weigh_classes(factors);
     return network;
@@ -165,13 +164,20 @@ void MapStage::keep_classifier() const {
   PixelsLearned& learned = *learned_;
   for (const char* phase : {"refining", "describe", "changes"}) expect_phase(phase, 0);
   const double left = task_.seconds - learned.seconds -
-                      std::min(kShareBeforeTest * task_.seconds,
-                               scale_.seconds_of_steps(kShareBeforeTest * steps_));
+                      static_cast<double>(learned_on().networks) *
+                          std::min(kShareBeforeTest * task_.seconds,
+                                   scale_.seconds_of_steps(kShareBeforeTest * steps_));
   if (learned.windows.size() < windows_.size() &&
       left > std::max(learned.seconds, kSecondsBeforeNetwork)) {
     tell_choice({"training", "the classifier again, on more of the labels",
                  "the choices that follow replace its earlier ones"});
     learned = learn_again_(left);
+  }
+  // Few images or none lie outside several folds, and their figure would be too noisy.
+  if (learned_on().networks > 1) {
+    return tell_choice(
+        {"test", count_of(learned.test.trial.size(), "held-out image"),
+         "they have also favoured the classifier over the network, which may flatter it slightly"});
   }
   const auto all = std::make_shared<const Trial>(std::move(learned.test.trial));
   learned.test.trial = without_held(*all);
@@ -185,16 +191,13 @@ void MapStage::keep_classifier() const {
 void MapStage::compare() {
   if (held_.empty()) return;
   const PixelsLearned& learned = *learned_;
-  const TestedNetwork& tested = tested_.value();
-  const std::string weights = read_file(tested.weights);
   // Strokes favour a map in which rare classes have grown, so neither model is corrected for that.
-  Network network = packed(network_in(weights));
-  const std::vector<Window> held = windows_in(windows_, held_),
-                            common = windows_in(learned.windows, held_),
-                            some = windows_for(network, held, kMostTestedPixels);
-  PixelTest test = test_network(network, task_.images, some);
-  NetworkContest contest(test_network(network, task_.images, common).trial, learned.test.trial,
-                         area_.is_sparse ? kIouToStayWithStrokes : kIouToStay);
+  const std::vector<Window> held = windows_in(windows_, tested_sources()),
+                            common = windows_in(learned.windows, tested_sources()),
+                            some = windows_to_test();
+  PixelTest test = test_networks(folds_of(some, false), task_.images);
+  NetworkContest contest(test_networks(folds_of(common, false), task_.images).trial,
+                         learned.test.trial, area_.is_sparse ? kIouToStayWithStrokes : kIouToStay);
   if (2 * pixels_in(common) < pixels_in(held)) contest.add_unpaired(test.trial, learned.test.trial);
   tell_contest(contest);
   if (contest.classifier_stays()) return keep_classifier();
@@ -203,32 +206,35 @@ void MapStage::compare() {
     tell_choice({"odds", "corrected for the area of each class",
                  "strokes show a rare class too often, so its regions would grow; the verdict "
                  "tests the corrected network"});
-    network = packed(finished(weights, windows_in(windows_, training_)));
-    test = test_network(network, task_.images, some);
+    test = test_networks(folds_of(some, true), task_.images);
   }
   const std::vector<std::string> by_classifier = contest.make_fair(test.trial);
   tell_test(test.trial, by_classifier);
 
   Trial& trial = test.trial;
-  trial.more_groups = std::make_shared<const Trial>(learned.test.trial);
-  trial.guessed_shares = mean_shares(without_held(learned.test.trial));
-  trial.learned_on = {training_.size(), tested.fragments, sources_.size(), 0, by_classifier.size()};
+  if (tested_sources() != sources_)
+    trial.more_groups = std::make_shared<const Trial>(learned.test.trial);
+  trial.learned_on = learned_on();
+  // Without these, each specimen gets the mean of the other tested ones as its constant guess.
+  if (trial.learned_on->networks == 1)
+    trial.guessed_shares = mean_shares(without_held(learned.test.trial));
+  trial.learned_on->images_by_classifier = by_classifier.size();
   test.verdict = judge_after(trial, learned.test.verdict, false);
   if (some.size() < held.size())
     test.verdict.warnings.push_back(warning_of_sample(pixels_in(some) / pixels_in(held), false));
   test_ = std::move(test);
 }
 
-std::optional<NetworkJob> MapStage::hold_out() {
+void MapStage::hold_out(const Train& train) {
   if (task_.grid != nullptr) tell_workers(*task_.grid);
   plan(learned_->seconds);
   tell_levels(keeps_levels(), learned_->worth_of_levels);
-  return job_before_test();
+  train_before_test(train);
 }
 
-std::optional<NetworkJob> MapStage::go_on() {
-  if (!held_.empty() && !test_) return std::nullopt;
-  return job_on_all([this](PixelClassifier made) {
+void MapStage::go_on(const Train& train) {
+  if (!held_.empty() && !test_) return;
+  train(job_on_all([this](PixelClassifier made) {
     if (test_) made.shares = learned_->classifier.shares;
     learned_->classifier = std::move(made);
     if (test_) {
@@ -240,7 +246,7 @@ std::optional<NetworkJob> MapStage::go_on() {
         {"model", "the network",
          "neither it nor the classifier before it could be tested; label a second slide for "
          "a verdict"});
-  });
+  }));
 }
 
 }  // namespace frag::trainer

@@ -31,9 +31,9 @@ class MapStage final : public UnetStage {
   // stays, but had no time for all labels, it learns again in the seconds that are left.
   using LearnAgain = std::function<PixelsLearned(double seconds)>;
   bool follows(PixelsLearned& learned, LearnAgain learn_again);
-  std::optional<NetworkJob> hold_out() override;
+  void hold_out(const Train& train) override;
   void compare() override;
-  std::optional<NetworkJob> go_on() override;
+  void go_on(const Train& train) override;
 
  private:
   explicit MapStage(const MapTask& task) : UnetStage(task) {}

@@ -29,6 +29,7 @@ std::vector<Window> windows_for(const Network& network, std::vector<Window> all,
 
 void map_windows(Network& network, const LabelledImages& images, const std::vector<Window>& windows,
                  const TilesWanted& wanted, const char* phase, const MapVisitor& visit) {
+  if (windows.empty()) return;  // to for_each(), an empty list means all sources
   std::map<std::uint32_t, std::vector<std::size_t>> tiles;
   for (const Window& window : windows) tiles[window.source].push_back(window.tile);
   images.for_each(sources_of(windows), nullptr, phase,
@@ -43,6 +44,14 @@ void map_windows(Network& network, const LabelledImages& images, const std::vect
                     });
                     visit(picture, made);
                   });
+}
+
+std::vector<std::uint32_t> sources_of(const std::vector<HeldOutFold>& folds) {
+  std::vector<std::uint32_t> all;
+  for (const HeldOutFold& fold : folds)
+    std::ranges::copy(sources_of(fold.windows), std::back_inserter(all));
+  std::ranges::sort(all);
+  return all;
 }
 
 std::vector<double> mapped_areas(Network& network, const LabelledImages& images,

@@ -21,6 +21,15 @@ using MapVisitor = std::function<void(const Picture&, const std::vector<MappedTi
 void map_windows(Network& network, const LabelledImages& images, const std::vector<Window>& windows,
                  const TilesWanted& wanted, const char* phase, const MapVisitor& visit);
 
+// Held-out windows, and a network that has not learned from their images.
+struct HeldOutFold {
+  Network network;
+  std::vector<Window> windows;
+};
+
+// Of all these folds, ascending.
+std::vector<std::uint32_t> sources_of(const std::vector<HeldOutFold>& folds);
+
 // The pixels of each class in the maps of some of these windows.
 std::vector<double> mapped_areas(Network& network, const LabelledImages& images,
                                  const std::vector<Window>& windows);

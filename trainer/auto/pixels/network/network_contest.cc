@@ -3,7 +3,6 @@
 
 #include <algorithm>
 
-#include "trainer/auto/pixels/network/mapped_windows.h"
 #include "trainer/prediction/planes.h"
 
 namespace frag::trainer {
@@ -25,10 +24,9 @@ std::optional<NetworkContest::MeanIous> mean_ious(const PixelCounts& network,
 
 }  // namespace
 
-PixelTest test_network(Network& network, const LabelledImages& images,
-                       const std::vector<Window>& windows) {
-  const std::vector<std::string>& classes = network.card().classes;
-  ImageTests tests(images, sources_of(windows), classes);
+PixelTest test_networks(std::vector<HeldOutFold> folds, const LabelledImages& images) {
+  const std::vector<std::string>& classes = folds.front().network.card().classes;
+  ImageTests tests(images, sources_of(folds), classes);
   const auto add = [&](const Picture& picture, const std::vector<MappedTile>& made) {
     const std::uint32_t source = picture.source.value();
     const PixelLabels labels = images.labels_of(source, extent_of(*picture.pixels), classes);
@@ -38,7 +36,7 @@ PixelTest test_network(Network& network, const LabelledImages& images,
     }
     tests.complete(source);
   };
-  if (!windows.empty()) map_windows(network, images, windows, {}, "judge", add);
+  for (auto& [network, windows] : folds) map_windows(network, images, windows, {}, "judge", add);
   return std::move(tests).joined([&](std::uint32_t source, auto own, PixelTest& all) {
     own.front().move_to(all, images.coverage_of(source));
   });

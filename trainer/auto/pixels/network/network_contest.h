@@ -10,14 +10,13 @@
 #include <utility>
 #include <vector>
 
+#include "trainer/auto/pixels/network/mapped_windows.h"
 #include "trainer/auto/pixels/pixel_test.h"
-#include "trainer/auto/pixels/windows.h"
 
 namespace frag::trainer {
 
-// The network is packed. The test has no verdict yet.
-PixelTest test_network(Network& network, const LabelledImages& images,
-                       const std::vector<Window>& windows);
+// There is at least one fold. The test has no verdict yet.
+PixelTest test_networks(std::vector<HeldOutFold> folds, const LabelledImages& images);
 
 class NetworkContest {
  public:

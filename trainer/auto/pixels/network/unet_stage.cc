@@ -16,9 +16,8 @@
 #include "libfrag/dataset/origin.h"
 #include "libfrag/fetch/copies/known_copies.h"
 #include "trainer/auto/encoder/usual_encoder.h"
-#include "trainer/auto/pixels/network/held_sources.h"
-#include "trainer/auto/pixels/network/mapped_windows.h"
 #include "trainer/auto/plan/choices.h"
+#include "trainer/auto/prepare/model_folder.h"
 #include "trainer/auto/task/job_run.h"
 #include "trainer/data/dyes.h"
 #include "trainer/data/training_files.h"
@@ -47,10 +46,6 @@ std::string place_for_job(const std::string& from) {
 bool decline_network(const std::string& why) {
   tell_choice({"network", "none", why});
   return false;
-}
-
-Network network_in(const std::string& weights) {
-  return {rounds::parse_weights(weights), "the trained network"};
 }
 
 Network packed(Network network) {
@@ -131,6 +126,7 @@ std::string UnetStage::obstacle_to(const TestedNetwork& earlier, const ModelCard
   if (!std::ranges::includes(present, earlier.learned))
     return "the earlier network has learned from images that are gone or changed";
   if (card.classes != task_.images.classes()) return "the earlier network has other classes";
+  if (groups_of(sources_) < task_.least_groups) return "there are too few specimens for a test";
   hold_back();
   if (held_.empty()) return "the earlier network has learned from all images that could test it";
   measure_labels();
@@ -175,7 +171,20 @@ bool UnetStage::choose_start(bool is_needed) {
   return true;
 }
 
-void UnetStage::hold_back() {
+std::size_t UnetStage::groups_of(const std::vector<std::uint32_t>& sources) const {
+  std::set<std::uint32_t> groups;
+  for (const std::uint32_t source : sources) groups.insert(task_.images.data().groups[source]);
+  return groups.size();
+}
+
+std::vector<std::uint32_t> UnetStage::sources_without(
+    const std::vector<std::uint32_t>& held) const {
+  std::vector<std::uint32_t> others;
+  std::ranges::set_difference(sources_, held, std::back_inserter(others));
+  return others;
+}
+
+std::vector<LabelledSource> UnetStage::labelled_sources() const {
   const Catalog& catalog = task_.images.catalog();
   std::vector<LabelledSource> all;
   for (const Window& window : windows_) {
@@ -188,16 +197,20 @@ void UnetStage::hold_back() {
     for (std::size_t c = 0; c < window.labelled.size(); ++c)
       all.back().areas[c] += static_cast<double>(window.labelled[c]);
   }
+  return all;
+}
+
+void UnetStage::hold_back() {
+  const std::vector<LabelledSource> all = labelled_sources();
   held_.clear();
   if (was_stopped()) {
     for (const LabelledSource& one : all) {
       if (one.may_test) held_.push_back(one.source);
     }
-  } else if (!all.empty()) {
+  } else if (groups_of(sources_) >= task_.least_groups) {
     held_ = sources_to_test(all, task_.seed);
   }
-  training_.clear();
-  std::ranges::set_difference(sources_, held_, std::back_inserter(training_));
+  training_ = sources_without(held_);
 }
 
 void UnetStage::measure_labels() {
@@ -208,22 +221,32 @@ void UnetStage::measure_labels() {
   scale_ = scale_for(area_);
 }
 
-double UnetStage::steps_in(double seconds) const {
-  return steps_for(area_, scale_,
-                   task_.has_time ? seconds : std::min(seconds, task_.usual_seconds));
+double UnetStage::seconds_within(double seconds) const {
+  return task_.has_time ? seconds : std::min(seconds, task_.usual_seconds);
 }
 
-double UnetStage::plan(double seconds_before) {
-  const double most = static_cast<double>(scale_.shrink * scale_.shrink);
-  const double to_test =
-      scale_.seconds_to_map(std::min(most * kMostTestedPixels, kShareOfTestedMaps * area_.pixels));
-  const double to_describe =
-      scale_.seconds_to_map(std::min(most * kMostDescribedPixels, area_.pixels));
-  // Each worker counts as one core.
-  const double speed =
-      task_.grid != nullptr ? std::max(1.0, workers_in_quorum(task_.grid->workers()) / 2) : 1;
-  steps_ = steps_in(speed * (task_.seconds - seconds_before - to_test - to_describe));
-  if (is_warm()) steps_ = std::max(kLeastStepsOfMaps, kShareOfWarmStart * steps_);
+double UnetStage::steps_in(double seconds) const {
+  return steps_for(area_, scale_, seconds_within(seconds));
+}
+
+// Unless the user has given time, only a test on very few groups is worth a longer wait. A test on
+// strokes never is, since it says little about whole maps. The network of a warm start has already
+// learned from all other groups.
+void UnetStage::plan_folds(double spare_steps) {
+  const bool is_wanted = task_.has_time || groups_of(held_) < kTestedGroups;
+  if (!is_wanted || area_.is_sparse || held_.empty() || is_warm()) return;
+  folds_ = further_folds(labelled_sources(), held_, task_.seed);
+  // A run that was stopped after its tested network keeps the folds that it has trained.
+  std::size_t count = 0;
+  while (count < folds_.size() &&
+         (was_stopped()
+              ? std::filesystem::exists(weights_of_fold(count))
+              : static_cast<double>(count + 1) * kShareBeforeTest * steps_ <= spare_steps))
+    ++count;
+  folds_.resize(count);
+}
+
+void UnetStage::tell_plan() const {
   tell_choice({"fragments",
                std::to_string(scale_.input * scale_.shrink) + " px at random angles" +
                    (scale_.shrink > 1 ? ", shrunk to " + std::to_string(scale_.input) + " px" : ""),
@@ -231,23 +254,57 @@ double UnetStage::plan(double seconds_before) {
   tell_choice({"training",
                "about " + format_count(static_cast<std::uint64_t>(std::round(steps_ / 10) * 10)) +
                    " steps of " + std::to_string(scale_.batch()) + " fragments",
-               held_.empty()
+               groups_of(sources_) < task_.least_groups
+                   ? "a test needs " + count_of(task_.least_groups, "specimen") +
+                         ", so it learns from all at once"
+               : held_.empty()
                    ? "nothing can be spared to test it on"
                    : "after " + percent_text(kShareBeforeTest) + " of them, " +
                          count_of(held_.size(), "held-out image") + " of " +
                          format_count(sources_.size()) + " test it; then it learns from all"});
+  if (!folds_.empty()) {
+    tell_choice({"folds", count_of(folds_.size(), "further network") + " for the test",
+                 "more steps would gain little; each holds out other specimens, so that " +
+                     format_count(groups_of(tested_sources())) + " are tested"});
+  }
+  if (half_turn_) {
+    tell_choice({"views", "each image upright and turned by 180 degrees",
+                 "their mean is more exact, but predicting takes up to twice as long"});
+  }
   if (area_.lacks_borders) {
     tell_choice({"borders", "made by pasting fragments into each other",
                  "the labels hardly show where one class meets another"});
   }
+}
+
+double UnetStage::plan(double seconds_before) {
+  // Each worker counts as one core.
+  const double speed =
+      task_.grid != nullptr ? std::max(1.0, workers_in_quorum(task_.grid->workers()) / 2) : 1;
+  // A second view would double the hours that a batch of slides takes.
+  half_turn_ = task_.has_time && speed * task_.seconds >= kSecondsForHalfTurn && !is_of_slides();
+  const auto seconds_to_map = [this](double most_of_input, double pixels) {
+    const double most = static_cast<double>(scale_.shrink * scale_.shrink) * most_of_input;
+    return (half_turn_ ? 2 : 1) * scale_.seconds_to_map(std::min(most, pixels));
+  };
+  const double to_test = seconds_to_map(kMostTestedPixels, kShareOfTestedMaps * area_.pixels),
+               to_describe = seconds_to_map(kMostDescribedPixels, area_.pixels);
+  const double left = speed * (task_.seconds - seconds_before - to_test - to_describe);
+  steps_ = steps_in(left);
+  if (is_warm()) steps_ = std::max(kLeastStepsOfMaps, kShareOfWarmStart * steps_);
+  plan_folds(seconds_within(left) / scale_.seconds_of_steps(1) - steps_);
+  tell_plan();
+
   const double to_train = scale_.seconds_of_steps(steps_) / speed;
-  const double first = held_.empty() ? 1 : kShareBeforeTest;
-  expect_phase("training", first * to_train);
+  seconds_before_test_ = (held_.empty() ? 1 : kShareBeforeTest) * to_train;
+  const double of_folds = static_cast<double>(folds_.size()) * seconds_before_test_;
+  expect_phase("folds", of_folds);
+  expect_phase("training", seconds_before_test_);
   expect_phase("judge", held_.empty() ? 0 : to_test);
-  expect_phase("refining", (1 - first) * to_train);
+  expect_phase("refining", to_train - seconds_before_test_);
   expect_phase("describe", to_describe);
   expect_phase("changes", std::min(kSecondsOfChanges, area_.pixels * kSecondsOfPixel));
-  return to_train + to_test + to_describe;
+  return of_folds + to_train + to_test + to_describe;
 }
 
 NetworkJob UnetStage::job_on(const std::vector<std::uint32_t>& sources, MapJob job,
@@ -277,24 +334,81 @@ NetworkJob UnetStage::job_on(const std::vector<std::uint32_t>& sources, MapJob j
                 fragments_ += fragments_of(file.job) / static_cast<std::uint64_t>(file.job.nodes) *
                               static_cast<std::uint64_t>(file.job.needed());
               },
-          .take = [take = std::move(take)](
+          .take = [this, take = std::move(take)](
                       const std::string& last) { take(network_in(last).weights()); }};
 }
 
-std::optional<NetworkJob> UnetStage::job_before_test() {
-  if (was_stopped()) expect_phase("training", 0);
-  if (was_stopped() || held_.empty()) return std::nullopt;
+std::filesystem::path UnetStage::weights_of_fold(std::size_t number) const {
+  return task_.folder / kTrainingFolds /
+         (xxh3_128_hex(key_ + Json(folds_[number]).dump()) + ".safetensors");
+}
+
+// The further networks come first, because a stopped run goes on from the tested one.
+void UnetStage::train_before_test(const Train& train) {
+  if (was_stopped()) {
+    for (const char* phase : {"folds", "training"}) expect_phase(phase, 0);
+  }
+  if (was_stopped() || held_.empty()) return;
   const MapJob job{.from = from_,
                    .steps = kShareBeforeTest * steps_,
                    .share_of_rate = tested_ ? kRateAfterTest : 1,
                    .seed = task_.seed};
-  return job_on(training_, job, "training", [this](const std::string& weights) {
+  for (std::size_t i = 0; i < folds_.size(); ++i) {
+    const std::filesystem::path file = weights_of_fold(i);
+    if (std::filesystem::exists(file)) continue;
+    make_folders(file.parent_path());
+    // A job takes all the time that is expected of its phase, so the later ones count as training.
+    expect_phase("folds", seconds_before_test_);
+    expect_phase("training", static_cast<double>(folds_.size() - i) * seconds_before_test_);
+    train(job_on(sources_without(folds_[i]), job, "folds",
+                 [&file](const std::string& weights) { write_file_atomic(file, weights); }));
+  }
+  train(job_on(training_, job, "training", [this](const std::string& weights) {
     TestedNetwork made{{}, {}, fragments_, start_, key_, is_warm()};
     for (const std::uint32_t source : training_)
       made.learned.insert(task_.images.catalog().sources()[source].pixels);
     keep_tested_network(task_.folder, made, weights);
     tested_ = std::move(made);
-  });
+  }));
+}
+
+Network UnetStage::network_in(const std::string& weights) const {
+  Network network(rounds::parse_weights(weights), "the trained network");
+  network.set_half_turn(half_turn_);
+  return network;
+}
+
+std::vector<std::uint32_t> UnetStage::tested_sources() const {
+  std::vector<std::uint32_t> all = held_;
+  for (const auto& fold : folds_) all.insert(all.end(), fold.begin(), fold.end());
+  std::ranges::sort(all);
+  return all;
+}
+
+std::vector<Window> UnetStage::windows_to_test() const {
+  return some_windows(windows_in(windows_, tested_sources()),
+                      kMostTestedPixels * static_cast<double>(scale_.shrink * scale_.shrink));
+}
+
+std::vector<HeldOutFold> UnetStage::folds_of(const std::vector<Window>& windows,
+                                             bool finishes) const {
+  std::vector<HeldOutFold> all;
+  const auto add = [&](const std::filesystem::path& file, const std::vector<std::uint32_t>& held) {
+    const std::string weights = read_file(file);
+    all.push_back({packed(finishes ? finished(weights, windows_in(windows_, sources_without(held)))
+                                   : network_in(weights)),
+                   windows_in(windows, held)});
+  };
+  add(tested_.value().weights, held_);
+  for (std::size_t i = 0; i < folds_.size(); ++i) add(weights_of_fold(i), folds_[i]);
+  return all;
+}
+
+LearnedOn UnetStage::learned_on() const {
+  return {.tested_images = training_.size(),
+          .tested_fragments = tested_.value().fragments,
+          .images = sources_.size(),
+          .networks = 1 + folds_.size()};
 }
 
 NetworkJob UnetStage::job_on_all(std::function<void(PixelClassifier)> take) {

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // How `fragtrain auto` trains a U-Net, of pixels or of objects: it holds groups back, learns from
-// the others in rounds, here or on a grid, and after its test goes on with all images.
+// the others in rounds, here or on a grid, and after its test goes on with all images. If time is
+// left, further networks hold out other groups, which makes the test a cross-validation.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "trainer/auto/pixels/network/held_sources.h"
 #include "trainer/auto/pixels/network/map_plan.h"
+#include "trainer/auto/pixels/network/mapped_windows.h"
 #include "trainer/auto/pixels/network/tested_network.h"
 #include "trainer/auto/pixels/windows.h"
 #include "trainer/auto/plan/rules.h"
@@ -34,6 +37,7 @@ struct MapTask {
   Grid* grid = nullptr;  // null: it trains here
   Target target = Target::pixel;
   double usual_seconds = kUsualSecondsOfMaps;  // the most that it trains for without `has_time`
+  std::size_t least_groups = 1;                // with fewer, no image is held out
 };
 
 inline bool is_unet(const Pretrained& weights) {
@@ -44,7 +48,6 @@ bool can_begin_unet(const Pretrained& weights);
 
 // Tells why there is no network, and returns false.
 bool decline_network(const std::string& why);
-Network network_in(const std::string& weights);
 Network packed(Network network);
 // The sources ascend.
 std::vector<Window> windows_in(std::vector<Window> all, const std::vector<std::uint32_t>& sources);
@@ -73,8 +76,19 @@ class UnetStage : public NetworkStage {
   bool choose_start(bool is_needed);
   void hold_back();
   double steps_in(double seconds) const;
-  std::optional<NetworkJob> job_before_test();
+  void train_before_test(const Train& train);
   NetworkJob job_on_all(std::function<void(PixelClassifier)> take);
+
+  // With the views that the plan has chosen.
+  Network network_in(const std::string& weights) const;
+  // The sources of all folds, ascending.
+  std::vector<std::uint32_t> tested_sources() const;
+  // Each fold with its packed network, and with those of these windows that it has held out.
+  // `finishes` asks for the networks of finished().
+  std::vector<HeldOutFold> folds_of(const std::vector<Window>& windows, bool finishes) const;
+  // The held-out windows of all folds, or an even sample if they are too many to map.
+  std::vector<Window> windows_to_test() const;
+  LearnedOn learned_on() const;
 
   const MapTask task_;
   std::vector<Window> windows_;
@@ -88,6 +102,13 @@ class UnetStage : public NetworkStage {
 
  private:
   bool is_warm() const { return tested_ && (!was_stopped() || tested_->is_warm); }
+  std::size_t groups_of(const std::vector<std::uint32_t>& sources) const;
+  std::vector<std::uint32_t> sources_without(const std::vector<std::uint32_t>& held) const;
+  std::vector<LabelledSource> labelled_sources() const;
+  double seconds_within(double seconds) const;
+  void plan_folds(double spare_steps);
+  void tell_plan() const;
+  std::filesystem::path weights_of_fold(std::size_t number) const;
   std::string obstacle_to(const TestedNetwork& earlier, const ModelCard& card);
   NetworkJob job_on(const std::vector<std::uint32_t>& sources, MapJob job, const char* phase,
                     std::function<void(const std::string& weights)> take);
@@ -97,6 +118,9 @@ class UnetStage : public NetworkStage {
   std::string from_;              // as a job names the first weights; empty: random ones
   SeenSources seen_;              // by those
   std::optional<GridData> data_;  // of the current job
+  std::vector<std::vector<std::uint32_t>> folds_;  // what the further networks hold out
+  double seconds_before_test_ = 0;                 // that the training of each network takes
+  bool half_turn_ = false;
 };
 
 }  // namespace frag::trainer

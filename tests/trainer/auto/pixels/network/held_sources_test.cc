@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <catch2/catch.hpp>
 #include <cstdint>
+#include <map>
 #include <set>
 #include <vector>
 
@@ -40,6 +41,24 @@ TEST_CASE("few images still leave a test", "[held_sources]") {
   CHECK(sources_to_test(labelled_in({0, 1}), 1).size() == 1);
   CHECK(sources_to_test(labelled_in({0, 0, 0, 0, 0, 1}), 1) == Numbers{5});
   CHECK(sources_to_test(labelled_in({0}), 1).empty());
+}
+
+TEST_CASE("further folds test each group once, until ten are tested", "[held_sources]") {
+  const auto [groups, folds, tested] = GENERATE(table<std::uint32_t, std::size_t, std::size_t>(
+      {{1, 0, 1}, {2, 1, 2}, {6, 2, 6}, {7, 3, 7}, {20, 2, 12}, {60, 0, 12}}));
+  Numbers of_images(2 * std::size_t{groups});
+  for (std::uint32_t i = 0; i < of_images.size(); ++i) of_images[i] = i % groups;
+  const std::vector<LabelledSource> all = labelled_in(of_images);
+  const Numbers first = sources_to_test(all, 1);
+  std::vector<Numbers> held = further_folds(all, first, 1);
+  CHECK(held.size() == folds);
+  held.push_back(first);
+  std::map<std::uint32_t, std::set<const Numbers*>> folds_of_group;
+  for (const Numbers& fold : held) {
+    for (const std::uint32_t source : fold) folds_of_group[of_images[source]].insert(&fold);
+  }
+  CHECK(folds_of_group.size() == tested);
+  for (const auto& [group, own] : folds_of_group) CHECK(own.size() == 1);
 }
 
 TEST_CASE("the last slices of a single stack test it", "[held_sources]") {
