@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/auto/objects/object_test.h"
 
-#include <algorithm>
-#include <cmath>
-#include <map>
 #include <optional>
-#include <tuple>
 #include <utility>
 
-#include "trainer/auto/plan/rules.h"
+#include "trainer/auto/objects/threshold_choice.h"
 #include "trainer/prediction/objects/separation.h"
 #include "trainer/prediction/planes.h"
 
@@ -33,11 +29,11 @@ class MappedObjects {
     labelled_ = objects_within(images.objects_of(*picture.source, truth_), labels_);
   }
 
-  // Absent without any object.
-  std::optional<double> precision(const ObjectThresholds& thresholds) const {
+  ThresholdScore score(const ObjectThresholds& thresholds) const {
     const ObjectCounts counts =
         match_objects(labelled_, objects_within(found(thresholds), labels_)).counts;
-    return counts.empty() ? std::nullopt : std::optional(counts.precision());
+    return {counts.precision(), static_cast<double>(counts.labelled.size()),
+            static_cast<double>(counts.found.size())};
   }
 
   void add_to(ImageTest& test, const Picture& picture, const std::vector<MappedTile>& tiles,
@@ -75,50 +71,20 @@ std::vector<ObjectThresholds> candidates_of(const Network& network) {
   return all;
 }
 
-// By source, for each candidate.
-using Precisions = std::map<std::uint32_t, std::vector<std::optional<double>>>;
-
-// Another than the first must gain twice the standard error over the groups, since what suits a few
-// specimens that the network has not seen need not suit the others.
-std::size_t best_candidate(const Precisions& all, const std::vector<std::uint32_t>& groups,
-                           std::optional<std::uint32_t> without) {
-  std::size_t best = 0;
-  double most = kPrecisionToChange;
-  for (std::size_t i = 1; i < all.begin()->second.size(); ++i) {
-    std::map<std::uint32_t, std::pair<double, double>> of_groups;  // the gains, and the images
-    double gain = 0, images = 0, squares = 0;
-    for (const auto& [source, own] : all) {
-      if (groups[source] == without) continue;
-      const double more = own[i].value_or(1) - own[0].value_or(1);
-      auto& [sum, count] = of_groups[groups[source]];
-      std::tie(sum, count, gain, images) =
-          std::tuple(sum + more, count + 1, gain + more, images + 1);
-    }
-    if (of_groups.size() < kTestedGroups) return 0;
-    gain /= images;
-    for (const auto& [group, own] : of_groups)
-      squares += std::pow(own.first - gain * own.second, 2);
-    const auto count = static_cast<double>(of_groups.size());
-    const double error = std::sqrt(squares * count / (count - 1)) / images;
-    if (gain > std::max(most, 2 * error)) std::tie(best, most) = std::pair(i, gain);
-  }
-  return best;
-}
-
 }  // namespace
 
 TestedObjects test_objects(std::vector<HeldOutFold> folds, const LabelledImages& images) {
   const ModelCard& card = folds.front().network.card();
   const std::vector<std::uint32_t> sources = sources_of(folds);
   const std::vector<std::uint32_t>& groups = images.data().groups;
-  Precisions precisions;
-  for (const std::uint32_t source : sources) precisions[source];
+  ThresholdScores scores;
+  for (const std::uint32_t source : sources) scores[source];
   for (auto& [network, windows] : folds) {
     map_windows(network, images, windows, {}, "choose",
                 [&](const Picture& picture, const auto& tiles) {
                   const MappedObjects mapped(card, images, picture, tiles);
                   for (const ObjectThresholds& one : candidates_of(network))
-                    precisions.at(picture.source.value()).push_back(mapped.precision(one));
+                    scores.at(picture.source.value()).push_back(mapped.score(one));
                 });
   }
   ImageTests tests(images, sources, card.classes);
@@ -126,14 +92,14 @@ TestedObjects test_objects(std::vector<HeldOutFold> folds, const LabelledImages&
     map_windows(
         network, images, windows, {}, "judge", [&](const Picture& picture, const auto& tiles) {
           const std::uint32_t source = picture.source.value();
-          const std::size_t fair = best_candidate(precisions, groups, groups[source]);
+          const std::size_t fair = best_thresholds(scores, groups, groups[source]);
           MappedObjects(card, images, picture, tiles)
               .add_to(tests.of(source).front(), picture, tiles, candidates_of(network)[fair]);
           tests.complete(source);
         });
   }
   const std::vector<ObjectThresholds> candidates = candidates_of(folds.front().network);
-  TestedObjects made{candidates[best_candidate(precisions, groups, std::nullopt)],
+  TestedObjects made{candidates[best_thresholds(scores, groups, std::nullopt)],
                      std::move(tests).joined([&](std::uint32_t source, auto own, PixelTest& all) {
                        own.front().move_to(all, images.coverage_of(source));
                      })};

@@ -172,8 +172,8 @@ inline constexpr double kIouToStayWithStrokes = 0.05;
 // The share of the images that tests it, and the groups among them if there are enough.
 inline constexpr double kShareOfTestedMaps = 0.2;
 inline constexpr std::size_t kTestedGroups = 3;
-// Time that the labels cannot fill goes to further networks, each of which holds out other groups,
-// until this many groups are tested.
+// Given time that the labels cannot fill goes to further networks, which each hold out other
+// groups, until this many groups are tested.
 inline constexpr std::size_t kCrossValidatedGroups = 10;
 // The edge of its input and its batch, if the images are large enough.
 inline constexpr std::int64_t kInputOfMaps = 160, kBatchOfMaps = 6;
@@ -212,6 +212,8 @@ inline constexpr std::int64_t kMostShrinkOfObjects = 8;
 inline constexpr double kShareOfSmallObjects = 0.01;
 // Other thresholds than the usual ones must raise the average precision by this much.
 inline constexpr double kPrecisionToChange = 0.003;
+// Their count of all held-out objects may be off by this share, or by as much as the usual one.
+inline constexpr double kCountErrorOfThresholds = 0.05;
 // To learn how changed images look, from a sample of limited size.
 inline constexpr double kSecondsOfChanges = 15;
 
