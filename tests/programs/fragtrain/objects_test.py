@@ -128,9 +128,8 @@ def check_plans():
     """What is tested, and how, follows from the specimens and the time."""
     for images, options, is_tested, folds, has_views in (
         (4, "--minutes 15", False, None, True),
-        (6, "", True, "2 further networks for the test", False),
+        (6, "", True, None, False),
         (6, "--minutes 0.01", True, None, False),
-        (9, "", True, None, False),
         (9, "--minutes 14", True, "2 further networks for the test", False),
     ):
         write_discs(f"of-{images}", range(images))

@@ -63,10 +63,13 @@ SourceSet first_that_fit(const std::vector<SourceSet>& groups, std::span<const s
 std::tuple<std::size_t, std::size_t, double> flaws_of(const SourceSet& held, const SourceSet& all) {
   std::size_t missing = 0;
   double uneven = 0;
+  // A fixed share of the area would favour small images whenever few images are a large share.
+  const double share =
+      static_cast<double>(held.sources.size()) / static_cast<double>(all.sources.size());
   for (std::size_t c = 0; c < all.areas.size(); ++c) {
     if (all.areas[c] == 0) continue;
     missing += held.areas[c] == 0 ? 1 : 0;
-    uneven += std::abs(held.areas[c] / all.areas[c] - kShareOfTestedMaps);
+    uneven += std::abs(held.areas[c] / all.areas[c] - share);
   }
   return {missing, kTestedGroups - std::min(kTestedGroups, held.groups), uneven};
 }

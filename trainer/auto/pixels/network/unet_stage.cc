@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <iterator>
 #include <set>
 #include <utility>
 
@@ -17,7 +16,6 @@
 #include "libfrag/fetch/copies/known_copies.h"
 #include "trainer/auto/encoder/usual_encoder.h"
 #include "trainer/auto/plan/choices.h"
-#include "trainer/auto/prepare/model_folder.h"
 #include "trainer/auto/task/job_run.h"
 #include "trainer/data/dyes.h"
 #include "trainer/data/training_files.h"
@@ -171,48 +169,6 @@ bool UnetStage::choose_start(bool is_needed) {
   return true;
 }
 
-std::size_t UnetStage::groups_of(const std::vector<std::uint32_t>& sources) const {
-  std::set<std::uint32_t> groups;
-  for (const std::uint32_t source : sources) groups.insert(task_.images.data().groups[source]);
-  return groups.size();
-}
-
-std::vector<std::uint32_t> UnetStage::sources_without(
-    const std::vector<std::uint32_t>& held) const {
-  std::vector<std::uint32_t> others;
-  std::ranges::set_difference(sources_, held, std::back_inserter(others));
-  return others;
-}
-
-std::vector<LabelledSource> UnetStage::labelled_sources() const {
-  const Catalog& catalog = task_.images.catalog();
-  std::vector<LabelledSource> all;
-  for (const Window& window : windows_) {
-    if (all.empty() || all.back().source != window.source) {
-      all.push_back(
-          {window.source, task_.images.data().groups[window.source],
-           std::vector<double>(window.labelled.size()),
-           !tested_ || !tested_->learned.contains(catalog.sources()[window.source].pixels)});
-    }
-    for (std::size_t c = 0; c < window.labelled.size(); ++c)
-      all.back().areas[c] += static_cast<double>(window.labelled[c]);
-  }
-  return all;
-}
-
-void UnetStage::hold_back() {
-  const std::vector<LabelledSource> all = labelled_sources();
-  held_.clear();
-  if (was_stopped()) {
-    for (const LabelledSource& one : all) {
-      if (one.may_test) held_.push_back(one.source);
-    }
-  } else if (groups_of(sources_) >= task_.least_groups) {
-    held_ = sources_to_test(all, task_.seed);
-  }
-  training_ = sources_without(held_);
-}
-
 void UnetStage::measure_labels() {
   area_ = area_of(windows_in(windows_, training_), task_.images.catalog().sources());
   area_.pixels = pixels_in(windows_);
@@ -221,29 +177,9 @@ void UnetStage::measure_labels() {
   scale_ = scale_for(area_);
 }
 
-double UnetStage::seconds_within(double seconds) const {
-  return task_.has_time ? seconds : std::min(seconds, task_.usual_seconds);
-}
-
 double UnetStage::steps_in(double seconds) const {
-  return steps_for(area_, scale_, seconds_within(seconds));
-}
-
-// Unless the user has given time, only a test on very few groups is worth a longer wait. A test on
-// strokes never is, since it says little about whole maps. The network of a warm start has already
-// learned from all other groups.
-void UnetStage::plan_folds(double spare_steps) {
-  const bool is_wanted = task_.has_time || groups_of(held_) < kTestedGroups;
-  if (!is_wanted || area_.is_sparse || held_.empty() || is_warm()) return;
-  folds_ = further_folds(labelled_sources(), held_, task_.seed);
-  // A run that was stopped after its tested network keeps the folds that it has trained.
-  std::size_t count = 0;
-  while (count < folds_.size() &&
-         (was_stopped()
-              ? std::filesystem::exists(weights_of_fold(count))
-              : static_cast<double>(count + 1) * kShareBeforeTest * steps_ <= spare_steps))
-    ++count;
-  folds_.resize(count);
+  return steps_for(area_, scale_,
+                   task_.has_time ? seconds : std::min(seconds, task_.usual_seconds));
 }
 
 void UnetStage::tell_plan() const {
@@ -292,7 +228,7 @@ double UnetStage::plan(double seconds_before) {
   const double left = speed * (task_.seconds - seconds_before - to_test - to_describe);
   steps_ = steps_in(left);
   if (is_warm()) steps_ = std::max(kLeastStepsOfMaps, kShareOfWarmStart * steps_);
-  plan_folds(seconds_within(left) / scale_.seconds_of_steps(1) - steps_);
+  plan_folds(left / scale_.seconds_of_steps(1) - steps_);
   tell_plan();
 
   const double to_train = scale_.seconds_of_steps(steps_) / speed;
@@ -338,11 +274,6 @@ NetworkJob UnetStage::job_on(const std::vector<std::uint32_t>& sources, MapJob j
                       const std::string& last) { take(network_in(last).weights()); }};
 }
 
-std::filesystem::path UnetStage::weights_of_fold(std::size_t number) const {
-  return task_.folder / kTrainingFolds /
-         (xxh3_128_hex(key_ + Json(folds_[number]).dump()) + ".safetensors");
-}
-
 // The further networks come first, because a stopped run goes on from the tested one.
 void UnetStage::train_before_test(const Train& train) {
   if (was_stopped()) {
@@ -376,39 +307,6 @@ Network UnetStage::network_in(const std::string& weights) const {
   Network network(rounds::parse_weights(weights), "the trained network");
   network.set_half_turn(half_turn_);
   return network;
-}
-
-std::vector<std::uint32_t> UnetStage::tested_sources() const {
-  std::vector<std::uint32_t> all = held_;
-  for (const auto& fold : folds_) all.insert(all.end(), fold.begin(), fold.end());
-  std::ranges::sort(all);
-  return all;
-}
-
-std::vector<Window> UnetStage::windows_to_test() const {
-  return some_windows(windows_in(windows_, tested_sources()),
-                      kMostTestedPixels * static_cast<double>(scale_.shrink * scale_.shrink));
-}
-
-std::vector<HeldOutFold> UnetStage::folds_of(const std::vector<Window>& windows,
-                                             bool finishes) const {
-  std::vector<HeldOutFold> all;
-  const auto add = [&](const std::filesystem::path& file, const std::vector<std::uint32_t>& held) {
-    const std::string weights = read_file(file);
-    all.push_back({packed(finishes ? finished(weights, windows_in(windows_, sources_without(held)))
-                                   : network_in(weights)),
-                   windows_in(windows, held)});
-  };
-  add(tested_.value().weights, held_);
-  for (std::size_t i = 0; i < folds_.size(); ++i) add(weights_of_fold(i), folds_[i]);
-  return all;
-}
-
-LearnedOn UnetStage::learned_on() const {
-  return {.tested_images = training_.size(),
-          .tested_fragments = tested_.value().fragments,
-          .images = sources_.size(),
-          .networks = 1 + folds_.size()};
 }
 
 NetworkJob UnetStage::job_on_all(std::function<void(PixelClassifier)> take) {

@@ -105,7 +105,6 @@ class UnetStage : public NetworkStage {
   std::size_t groups_of(const std::vector<std::uint32_t>& sources) const;
   std::vector<std::uint32_t> sources_without(const std::vector<std::uint32_t>& held) const;
   std::vector<LabelledSource> labelled_sources() const;
-  double seconds_within(double seconds) const;
   void plan_folds(double spare_steps);
   void tell_plan() const;
   std::filesystem::path weights_of_fold(std::size_t number) const;

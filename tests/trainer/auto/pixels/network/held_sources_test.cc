@@ -43,6 +43,12 @@ TEST_CASE("few images still leave a test", "[held_sources]") {
   CHECK(sources_to_test(labelled_in({0}), 1).empty());
 }
 
+TEST_CASE("small images are not preferred for the test", "[held_sources]") {
+  std::vector<LabelledSource> all = labelled_in({0, 1, 2, 3, 4, 5});
+  all[4].areas = all[5].areas = {150, 150};
+  CHECK(sources_to_test(all, GENERATE(1, 2, 3)).back() >= 4);
+}
+
 TEST_CASE("further folds test each group once, until ten are tested", "[held_sources]") {
   const auto [groups, folds, tested] = GENERATE(table<std::uint32_t, std::size_t, std::size_t>(
       {{1, 0, 1}, {2, 1, 2}, {6, 2, 6}, {7, 3, 7}, {20, 2, 12}, {60, 0, 12}}));
