@@ -37,7 +37,8 @@ def report(model: str, test: Path, *options: str) -> None:
     counts, true, found = [], [], []
     for file in sorted((test / "masks").iterdir()):
         (answer,) = Path(f"{model}.maps").glob(f"{file.stem}.*.objects.tif")
-        both = io.imread(file), tifffile.imread(answer)
+        mask, numbers = io.imread(file), tifffile.imread(answer)
+        both = mask, np.pad(numbers, ((0, len(mask) - len(numbers)), (0, 0)))  # for a data bar
         counts.append(matches(*both))
         true.append(diameters(both[0]))
         found.append(diameters(both[1]))
@@ -63,15 +64,25 @@ def learned(folder: Path) -> None:
     report(folder.name, folder / "test")
 
 
-def six(folder: Path) -> None:
+def longer(folder: Path) -> None:
+    """Twenty minutes of two cores."""
+    learn(folder / "train", f"{folder.name}-longer", "--per", "object", "--minutes", 20)
+    report(f"{folder.name}-longer", folder / "test")
+
+
+def six(folder: Path, name: str = "six", *options: object) -> None:
     """The images stand evenly in the list of all."""
     for kind in "images", "masks":
         files = sorted((folder / "train" / kind).iterdir())
         Path("six", kind).mkdir(parents=True, exist_ok=True)
         for i in range(6):
             shutil.copy(files[(2 * i + 1) * len(files) // 12], f"six/{kind}")
-    learn(Path("six"), f"{folder.name}-six", "--per", "object")
-    report(f"{folder.name}-six", folder / "test")
+    learn(Path("six"), f"{folder.name}-{name}", "--per", "object", *options)
+    report(f"{folder.name}-{name}", folder / "test")
+
+
+def six_longer(folder: Path) -> None:
+    six(folder, "six-longer", "--minutes", 20)
 
 
 def by_shape(folder: Path) -> None:
@@ -80,7 +91,7 @@ def by_shape(folder: Path) -> None:
 
 
 def on_grid(folder: Path) -> None:
-    """Four workers: one from pip, and one that is killed."""
+    """Four workers with ten minutes each: one from pip, and one that is killed."""
     from pip_workers import PipWorker
     from services import until
     from standing_grid import StandingGrid, ask
@@ -92,8 +103,7 @@ def on_grid(folder: Path) -> None:
         grid.enter_context(PipWorker("pip"))
         workers = [grid.enter_context(grid.worker(name)) for name in ("killed", "second", "third")]
         until(lambda: len(ask("/v1/grid")["workers"]) == 4, "the workers")
-        # The quorum counts as three cores, so this plans the fragments of the default.
-        options = "--per", "object", "--invitation", "anna.json", "--minutes", 5.7
+        options = "--per", "object", "--invitation", "anna.json", "--minutes", 10
         training = pool.submit(learn, folder / "train", model, *options)
         while "round 6," not in workers[0].log.read_text() and not training.done():
             time.sleep(0.1)
@@ -233,7 +243,7 @@ def plate(folder: Path) -> None:
 
 
 def main() -> None:
-    all_parts = learned, six, by_shape, on_grid, published, mosaic, plate
+    all_parts = learned, longer, six, six_longer, by_shape, on_grid, published, mosaic, plate
     parts = {part.__name__: part for part in all_parts}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("part", choices=parts)

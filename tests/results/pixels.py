@@ -85,7 +85,8 @@ def announced(folder: Path) -> None:
 
 
 def longer(folder: Path) -> None:
-    learn(folder / "train", f"{folder.name}-longer", "--minutes", 30)
+    """Twenty minutes of two cores."""
+    learn(folder / "train", f"{folder.name}-longer", "--minutes", 20)
     report(f"{folder.name}-longer", folder / "test")
 
 
