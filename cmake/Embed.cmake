@@ -2,7 +2,7 @@
 #
 # frag_embed(TARGET FUNCTION FILES...): compiles the files of a web page into a target. Paths are
 # relative to the caller's folder. The target then has std::vector<http::WebFile> frag::FUNCTION(),
-# which names each file by the last part of its path.
+# which names each file by the last part of its path, with its subfolder if that lies in web/.
 #
 # As a script, this file writes the C++ source:
 #   cmake -DOUTPUT=... -DFUNCTION=... -DFILES=a;b -P Embed.cmake
@@ -12,7 +12,7 @@ if(CMAKE_SCRIPT_MODE_FILE)
   set(number 0)
   foreach(path IN LISTS FILES)
     file(READ "${path}" bytes HEX)
-    get_filename_component(name "${path}" NAME)
+    string(REGEX REPLACE "^.*/web/([a-z]+/[^/]+\\.js)$|^.*/([^/]+)$" "\\1\\2" name "${path}")
     string(REGEX REPLACE "(..)" "0x\\1," bytes "${bytes}")
     string(APPEND arrays "constexpr unsigned char kFile${number}[] = {${bytes}};\n")
     string(APPEND entries "      {\"${name}\", view(kFile${number}, sizeof kFile${number})},\n")

@@ -6,9 +6,9 @@
 #include <string>
 
 #include "libfrag/http/server/router.h"
-#include "server/workbench/labelling.h"
-#include "server/workbench/project.h"
-#include "server/workbench/tasks.h"
+#include "server/workbench/actions/labelling.h"
+#include "server/workbench/project/project.h"
+#include "server/workbench/tasks/tasks.h"
 
 namespace frag::workbench {
 

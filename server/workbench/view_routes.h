@@ -7,7 +7,7 @@
 #include <string>
 
 #include "libfrag/http/server/router.h"
-#include "server/workbench/project.h"
+#include "server/workbench/project/project.h"
 
 namespace frag::workbench {
 

@@ -8,13 +8,13 @@
 #include "libfrag/base/file.h"
 #include "libfrag/base/text.h"
 #include "libfrag/http/server/browser_guard.h"
-#include "server/workbench/earlier_projects.h"
 #include "server/workbench/page_files.h"
+#include "server/workbench/project/earlier_projects.h"
+#include "server/workbench/project/query.h"
 #include "server/workbench/project_routes.h"
-#include "server/workbench/query.h"
-#include "server/workbench/steps.h"
-#include "server/workbench/tile_view.h"
+#include "server/workbench/tasks/steps.h"
 #include "server/workbench/view_routes.h"
+#include "server/workbench/viewing/tile_view.h"
 
 namespace frag::workbench {
 namespace {

@@ -9,11 +9,11 @@
 
 #include "libfrag/http/server/page.h"
 #include "libfrag/http/server/router.h"
-#include "server/workbench/labelling.h"
-#include "server/workbench/project.h"
-#include "server/workbench/runs.h"
-#include "server/workbench/tasks.h"
-#include "server/workbench/work_folder.h"
+#include "server/workbench/actions/labelling.h"
+#include "server/workbench/project/project.h"
+#include "server/workbench/project/work_folder.h"
+#include "server/workbench/tasks/runs.h"
+#include "server/workbench/tasks/tasks.h"
 
 namespace frag::workbench {
 

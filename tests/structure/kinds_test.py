@@ -97,7 +97,7 @@ def tables():
     grades = literals("trainer/api/public_verdict.cc", r"kGradeNames{.*?}")
     grades |= literals("trainer/evaluation/verdict/", r'return {"\w+",\s*"[A-Z]')
     of_items = warnings_of_verdicts(f"(?!{OF_PIXELS}|{OF_OBJECTS})trainer/") | confounders()
-    of_laboratory = literals("server/workbench/laboratory/", r'\bwarnings\["\w+"\] =')
+    of_laboratory = literals("server/laboratory/", r'\bwarnings\["\w+"\] =')
     return [
         ("reference/evaluation.md", "grade", grades),
         ("reference/evaluation.md", "kind", of_items),

@@ -41,10 +41,16 @@ AUTO_FOLDERS = (
     "job",
 )  # fmt: skip
 INGEST_FOLDERS = "read", "survey", "store", "groups", "split", "cut", "withdraw"
-# The parts of these folders include only earlier ones.
+PAGE_FOLDERS = (
+    "common", "viewer", "images", "tasks", "sorting", "models", "painting", "study", "results",
+)  # fmt: skip
+# The subfolders of these folders include only earlier ones. The folder's own files come last.
 ORDERS = {
-    "trainer/auto/": (*AUTO_FOLDERS, "automatic.h", "automatic.cc"),
+    "trainer/auto/": AUTO_FOLDERS,
     "libfrag/ingest/": INGEST_FOLDERS,
+    "server/workbench/": ("project", "files", "tasks", "viewing", "labels", "results", "actions"),
+    "server/workbench/web/": PAGE_FOLDERS,
+    "server/laboratory/": ("state", "hosting"),
 }
 OF_A_TASK = re.compile(
     r"/(pixels|objects|images)/|/map_\w+\.\w+$|pixel_method|predict_pixels|model/classifier"
@@ -241,14 +247,17 @@ def check_cycles(edges, allowed):
 
 
 def check_scripts(root):
-    """The scripts of a page import each other in no circle."""
-    edges = collections.defaultdict(list)
-    for file in sorted(Path(root).glob("server/*/web/*.js")):
+    """The scripts of a page import each other in no circle, and in the order of their folders."""
+    edges, problems = collections.defaultdict(list), []
+    for file in sorted(Path(root).glob("server/*/web/**/*.js")):
         path = file.relative_to(root)
         for number, line in enumerate(file.read_text(encoding="utf-8").splitlines(), 1):
-            if imported := re.search(r'from "\./(\w+\.js)";$', line):
-                edges[str(path), str(path.with_name(imported[1]))].append(f"{path}:{number}")
-    return check_cycles(edges, lambda cycle: False)
+            if imported := re.search(r'from "(\.[\w./]+\.js)";$', line):
+                name = os.path.normpath(path.parent / imported[1])
+                edges[str(path), name].append(f"{path}:{number}")
+                if Path(root, name).exists():  # the scripts that all pages share lie elsewhere
+                    problems += check_order(str(path), number, name)
+    return problems + check_cycles(edges, lambda cycle: False)
 
 
 def check_openings(sources):
@@ -283,17 +292,17 @@ def check_printing(sources):
     ]
 
 
-def check_orders(sources):
-    problems = []
-    for path, lines in sources.items():
-        folder = "/".join(path.split("/")[:2]) + "/"
-        for number, _, name in includes_of(lines) if folder in ORDERS else ():
-            if not name.startswith(folder):
-                continue
-            here, there = (ORDERS[folder].index(one.split("/")[2]) for one in (path, name))
-            if there > here:
-                problems.append(f"{path}:{number}: includes {name}, which comes later in {folder}")
-    return problems
+def check_order(path, number, included):
+    folder = max((one for one in ORDERS if path.startswith(one)), key=len, default=None)
+    if folder is None or not included.startswith(folder):
+        return []
+    order = [*ORDERS[folder], ""]
+    here, there = (
+        order.index(os.path.dirname(one.removeprefix(folder)).split("/")[0])
+        for one in (path, included)
+    )
+    problem = f"{path}:{number}: includes {included}, which comes later in {folder}"
+    return [problem] if there > here else []
 
 
 def check_auto(sources):
@@ -320,6 +329,7 @@ def check(root):
             included = PUBLIC + name if PUBLIC + name in sources else name
             if included in sources:
                 problems += check_module_order(path, number, included, modules)
+                problems += check_order(path, number, included)
                 if unit_of(path) != unit_of(included):
                     edges[unit_of(path), unit_of(included)].append(f"{path}:{number}")
                 if path.endswith(".h"):
@@ -330,7 +340,7 @@ def check(root):
                 problems += check_library(path, number, name, modules)
     problems += check_cycles(edges, is_split_unit)
     problems += check_cycles(headers, lambda cycle: False)
-    problems += check_openings(sources) + check_scripts(root) + check_orders(sources)
+    problems += check_openings(sources) + check_scripts(root)
     return problems + check_named_files(sources) + check_printing(sources) + check_auto(sources)
 
 
@@ -371,6 +381,9 @@ def check_planted_faults():
         "libfrag/ingest/cut/late.h": '// Late.\n#include "libfrag/ingest/read/early.h"\n',
         "libfrag/ingest/read/early.h": "// Early.\n",
         "libfrag/ingest/read/upward.cc": '#include "libfrag/ingest/cut/late.h"\n',
+        "server/workbench/web/page.js": 'import { a } from "./common/up.js";\n',
+        "server/workbench/web/common/up.js": 'import { b } from "../viewer/late.js";\n',
+        "server/workbench/web/viewer/late.js": 'import { c } from "../asking.js";\n',
     }
     expected = {
         f"{PAGE}:1",
@@ -392,6 +405,7 @@ def check_planted_faults():
         "tools/tool.cc:3",
         "libfrag/unlisted:1",
         "libfrag/ingest/read/upward.cc:3",
+        "server/workbench/web/common/up.js:1",
     }
     with tempfile.TemporaryDirectory() as root:
         for path, text in files.items():

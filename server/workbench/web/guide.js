@@ -8,14 +8,20 @@ import {
   offer_to_join,
   sees_all_dyes,
   unjoin_files,
-} from "./channel_choice.js";
-import { classify_all } from "./classify_view.js";
-import { counted_points } from "./counting.js";
-import { answers_for_task } from "./label_controls.js";
-import { train } from "./model_actions.js";
-import { staleness } from "./model_view.js";
-import { are_means, threshold_for } from "./object_columns.js";
-import { change_own, has_new_strokes, has_small_sample, is_background, own } from "./own_labels.js";
+} from "./images/channel_choice.js";
+import { classify_all } from "./results/classify_view.js";
+import { counted_points } from "./viewer/counting.js";
+import { answers_for_task } from "./images/label_controls.js";
+import { train } from "./models/model_actions.js";
+import { staleness } from "./models/model_view.js";
+import { are_means, threshold_for } from "./viewer/object_columns.js";
+import {
+  change_own,
+  has_new_strokes,
+  has_small_sample,
+  is_background,
+  own,
+} from "./common/own_labels.js";
 import {
   attempt,
   choose_model,
@@ -25,13 +31,13 @@ import {
   on,
   project,
   task_of_model,
-} from "./project.js";
-import { options_to_count } from "./result_options.js";
-import { sample_state, show_sample } from "./sort_view.js";
-import { lack_of_study } from "./study_view.js";
-import { running } from "./task.js";
-import { TASKS, is_shown, place, show_control, show_view, unit_of_task } from "./views.js";
-import { button, count_of, refill, some_of, sorted_into } from "./words.js";
+} from "./common/project.js";
+import { options_to_count } from "./tasks/result_options.js";
+import { sample_state, show_sample } from "./sorting/sort_view.js";
+import { lack_of_study } from "./study/study_view.js";
+import { running } from "./tasks/task.js";
+import { TASKS, is_shown, place, show_control, show_view, unit_of_task } from "./common/views.js";
+import { button, count_of, refill, some_of, sorted_into } from "./common/words.js";
 
 const LEAST_LABELS = 3, // of a class
   LEAST_PAINTED = 3;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The first page of a laboratory: a person's projects, and the queue.
-import { change_session } from "./access.js";
+import { change_session } from "./common/access.js";
 import { $, get_json, make, pause, say_problem } from "./asking.js";
-import { attempt, send } from "./project.js";
-import { show_queue } from "./queue.js";
+import { attempt, send } from "./common/project.js";
+import { show_queue } from "./common/queue.js";
 
 const PAUSE_MS = 2000;
 

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The page of the workbench: four tasks, whose steps are views of one project.
-import { change_session, is_in_laboratory } from "./access.js";
-import { start_adding } from "./adding.js";
+import { change_session, is_in_laboratory } from "./common/access.js";
+import { start_adding } from "./tasks/adding.js";
 import { $ } from "./asking.js";
-import { start_channel_choice } from "./channel_choice.js";
-import { choose_result, start_classify_view } from "./classify_view.js";
-import { start_export_menu, take_export } from "./export_menu.js";
+import { start_channel_choice } from "./images/channel_choice.js";
+import { choose_result, start_classify_view } from "./results/classify_view.js";
+import { start_export_menu, take_export } from "./results/export_menu.js";
 import { first_open_view, start_guide } from "./guide.js";
-import { start_help } from "./help.js";
-import { start_images_view } from "./images_view.js";
-import { start_label_controls } from "./label_controls.js";
-import { start_model_actions } from "./model_actions.js";
-import { show_tests, start_model_view } from "./model_view.js";
-import { start_other_projects } from "./other_projects.js";
-import { load_own } from "./own_labels.js";
-import { start_paint_view } from "./paint_view.js";
+import { start_help } from "./common/help.js";
+import { start_images_view } from "./images/images_view.js";
+import { start_label_controls } from "./images/label_controls.js";
+import { start_model_actions } from "./models/model_actions.js";
+import { show_tests, start_model_view } from "./models/model_view.js";
+import { start_other_projects } from "./models/other_projects.js";
+import { load_own } from "./common/own_labels.js";
+import { start_paint_view } from "./painting/paint_view.js";
 import {
   attempt,
   choose_model,
@@ -25,17 +25,17 @@ import {
   project,
   task_of_model,
   tell,
-} from "./project.js";
-import { start_project_view } from "./project_view.js";
-import { start_scaling } from "./scaling.js";
-import { start_sort_view } from "./sort_view.js";
-import { start_specimens_view } from "./specimens_view.js";
-import { start_start_view } from "./start_view.js";
-import { start_study_view, update_study } from "./study_view.js";
-import { running, start_watching } from "./task.js";
-import { start_threshold } from "./threshold.js";
-import { start_viewer } from "./viewer.js";
-import { follow_address, show_view } from "./views.js";
+} from "./common/project.js";
+import { start_project_view } from "./images/project_view.js";
+import { start_scaling } from "./viewer/scaling.js";
+import { start_sort_view } from "./sorting/sort_view.js";
+import { start_specimens_view } from "./images/specimens_view.js";
+import { start_start_view } from "./images/start_view.js";
+import { start_study_view, update_study } from "./study/study_view.js";
+import { running, start_watching } from "./tasks/task.js";
+import { start_threshold } from "./viewer/threshold.js";
+import { start_viewer } from "./viewer/viewer.js";
+import { follow_address, show_view } from "./common/views.js";
 
 async function show_done({ kind, number }) {
   await load_project();

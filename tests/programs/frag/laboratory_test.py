@@ -24,7 +24,7 @@ from workbench_page import contents_of
 
 from programs import program
 
-SOURCE = Path(os.environ["FRAG_SOURCE_DIR"], "server/workbench")
+SOURCE = Path(os.environ["FRAG_SOURCE_DIR"], "server")
 SECRET = "only-for-anna"
 
 
@@ -35,7 +35,8 @@ def synth(folder, per_class, seed=1):
 
 def every_route(image):
     """Read from the source, so that a new route cannot escape this test."""
-    source = "".join(file.read_text() for file in SOURCE.rglob("*.cc"))
+    sources = [*SOURCE.glob("workbench/**/*.cc"), *SOURCE.glob("laboratory/**/*.cc")]
+    source = "".join(file.read_text() for file in sources)
     routes = set(
         re.findall(r'add\("(GET|POST|PUT|DELETE)", "(/(?:v1|inner|results)/[^"]*)"', source)
     )
@@ -43,7 +44,7 @@ def every_route(image):
         routes |= {("GET", path), ("POST", path)}
     query = f"?image={image}&model=1&result=1&export=1&halvings=0&column=0&row=0&name=new.png"
     files = re.findall(
-        r'add(?:_of_image)?\("([a-z][^"]*)"', (SOURCE / "view_routes.cc").read_text()
+        r'add(?:_of_image)?\("([a-z][^"]*)"', (SOURCE / "workbench/view_routes.cc").read_text()
     )
     routes |= {("GET", f"/files/own/{path}") for path in files} | {("DELETE", "/")}
     assert len(routes) > 55, routes

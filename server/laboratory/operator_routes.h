@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+//
+// The requests by which the operator's commands reach the running server. Both come from one
+// installation, so these may change with any release.
+#pragma once
+
+#include <string>
+
+#include "libfrag/http/server/router.h"
+#include "server/laboratory/hosting/queue.h"
+
+namespace frag::workbench {
+
+// POST /operator/tasks, stop, delete and withdraw, for the bearer of `token`. The objects must
+// outlive `router`.
+void add_operator_routes(http::Router& router, const std::string& token, const Premises& premises,
+                         Projects& projects, Queue& queue);
+
+}  // namespace frag::workbench
