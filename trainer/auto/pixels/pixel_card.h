@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A classifier of pixels before it has learned: its card, its filters and its encoder.
+// Sets up a pixel classifier before it learns: its model card, its filters and its encoder.
 #pragma once
 
 #include <map>
@@ -10,13 +10,14 @@ namespace frag::trainer {
 
 [[noreturn]] void refuse_one_class(const LabelRule& labels);
 
-// An encoder without depths is left out.
+// Returns a classifier with card, filters and encoder, but no head. An encoder without feature maps
+// is left out. Throws Errc::bad_input if there are fewer than two `classes`.
 PixelClassifier unfitted_classifier(const PixelTask& task, std::vector<std::string> classes);
 
-// With fragments of kPatchTile times `factor`, and without its components.
+// The scale whose fragments are `factor` * kPatchTile pixels wide. Its components are not fitted.
 PatchScale patch_scale(const Network& encoder, std::int64_t factor);
 
-// Fits the components of each scale to some fragments of these boxes, which are by source.
+// Fits each scale's principal components to the encoder's features in some `boxes` (by source).
 void fit_patch_components(std::vector<PatchScale>& scales, Network& encoder,
                           const LabelledImages& images,
                           const std::map<std::uint32_t, std::vector<Box>>& boxes);

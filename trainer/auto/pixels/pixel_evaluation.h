@@ -16,10 +16,10 @@ struct PixelEvaluation {
   std::vector<SkippedImage> skipped;
 };
 
-// The images are prepared as in training. `keys` may name other labels; by default, masks are found
-// as `auto` finds them and have the values of training, and outlines have its pattern. If folders
-// are splits, only that of `asked` is tested. Errors as
-// prepare_data().
+// Tests `classifier` on the labelled images or dataset in `places`, prepared as in training. `keys`
+// may name other labels; by default, masks are found as `auto` finds them, and mask values and the
+// pattern of annotations are those of the training. If there are splits, only `asked.split` is
+// tested. Throws as prepare_data() does, and Errc::usage for options that suit only other models.
 PixelEvaluation evaluate_pixels(PixelClassifier& classifier, const std::vector<std::string>& places,
                                 const std::vector<KeyText>& keys, const EvaluationRequest& asked);
 

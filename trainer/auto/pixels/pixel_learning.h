@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// From labelled images to a classifier of pixels, and its maps of held-out images.
+// Trains a pixel classifier on labelled images, and cross-validates its maps.
 #pragma once
 
 #include <cstdint>
@@ -18,22 +18,22 @@ struct PixelTask {
   const LabelledImages& images;
   const Encoder* encoder;  // null: filters alone
   bool may_round;          // the encoder may compute in 8 bits
-  double seconds;          // of two cores
+  double seconds;          // the time budget on two cores
   std::uint64_t seed;
 };
 
 struct PixelsLearned {
   PixelClassifier classifier;  // fitted to all images
   PixelTest test;
-  std::vector<Window> windows;              // that it has learned from, and was tested on
-  double seconds = 0;                       // that were planned for it
-  std::optional<double> worth_of_levels{};  // as in PixelContest, if images could be held out
+  std::vector<Window> windows;              // used for its training and cross-validation
+  double seconds = 0;                       // the estimated time of its training
+  std::optional<double> worth_of_levels{};  // PixelContest::worth_of_levels(); absent if untested
 };
 
-// Tells what it would learn from and choose among, and learns nothing. Returns its seconds.
+// For a dry run: logs the data and the candidates, and returns the estimated seconds of training.
 double plan_pixels(const PixelTask& task);
 
-// Errc::bad_input unless two classes have pixels.
+// Chooses, trains and tests a classifier. Throws Errc::bad_input unless two classes have pixels.
 PixelsLearned learn_pixels(const PixelTask& task);
 
 }  // namespace frag::trainer

@@ -10,7 +10,7 @@ namespace frag::trainer {
 
 extern const TaskKind kTaskOfPixels;
 
-// What the task of objects has in common with it.
+// Collects the settings of a U-Net's stage from the request. The task of objects uses it too.
 MapTask map_task_of(const Prepared& prepared, const LabelledImages& images);
 Judged judged_maps(PixelClassifier& classifier, const PixelTest& test, const AutoRequest& request);
 

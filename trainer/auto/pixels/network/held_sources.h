@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The images that test a network of pixels. Pure function.
+// Chooses the images that are held out to test a U-Net. Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -12,17 +12,17 @@ namespace frag::trainer {
 struct LabelledSource {
   std::uint32_t source = 0, group = 0;
   std::vector<double> areas;  // labelled pixels per class
-  bool may_test = true;       // false: the first weights have learned from it
+  bool may_test = true;       // false: the starting weights have learned from this image
 };
 
-// Whole groups with about a fifth of the images, ascending. Every class keeps at least a third of
-// its labelled area for the training. Among random choices, it takes the one whose classes are most
-// like those of all. The last images of a single group test it, since neighbours in a stack are
-// nearly the same. Empty if no images can be spared.
+// Returns the sources to hold out, ascending: whole groups with about a fifth of the images; empty
+// if none can be spared. Every class keeps at least a third of its labelled area for training. Of
+// several random draws, the one whose classes are most like those of all wins. If there is only one
+// group, its last images are held out, since neighbours in a stack are nearly the same.
 std::vector<std::uint32_t> sources_to_test(std::span<const LabelledSource> all, std::uint64_t seed);
 
-// The further folds of a cross-validation whose first fold is `first`: each holds out other groups,
-// chosen in the same way, until kCrossValidatedGroups are tested or no more can be spared.
+// Returns the held-out sources of each further fold of a cross-validation that begins with `first`.
+// Folds of other groups are added until kCrossValidatedGroups are tested or none can be spared.
 std::vector<std::vector<std::uint32_t>> further_folds(std::vector<LabelledSource> all,
                                                       const std::vector<std::uint32_t>& first,
                                                       std::uint64_t seed);

@@ -12,54 +12,56 @@
 
 namespace frag::trainer {
 
-// Of the images that train.
+// Statistics of the labels of the training images, from which the job of a U-Net is planned.
 struct LabelledArea {
-  double pixels = 0;           // of the windows that have labels
+  double pixels = 0;           // the area of the windows that have labels
   double thinnest = 0;         // the least mean intercept length of a class, in pixels
   std::int64_t edge = 0;       // the median shorter edge
   bool is_sparse = false;      // the labels are strokes
-  bool lacks_borders = false;  // they are boxes or outlines that hardly touch each other
+  bool lacks_borders = false;  // the labels are boxes or outlines that hardly touch each other
   bool is_reduced = false;  // the images are slides whose resolution was chosen when they were cut
 };
 
-// All but `is_reduced`. There is at least one window.
+// Measures `windows`, which must not be empty. The caller sets `is_reduced`.
 LabelledArea area_of(const std::vector<Window>& windows, const SourceTable& sources);
 
-// What the network sees.
+// How a U-Net sees images: reduced by the factor `shrink`, in squares of `input` pixels a side.
 struct MapScale {
   std::int64_t shrink = 1, input = 0;
 
   std::int64_t batch() const;
-  // These two are in seconds of two cores; the second is for pixels of the images.
+  // Estimated seconds on two cores to train for `steps` steps, or to map `pixels` unreduced pixels.
   double seconds_of_steps(double steps) const;
   double seconds_to_map(double pixels) const;
 };
 
-// With at most that factor, for images whose shorter edge is usually that long.
+// Reduces by `shrink`, or by less if images with that shorter `edge` would not fill the input.
 MapScale scale_within(std::int64_t shrink, std::int64_t edge);
+// The coarsest scale, within limits, at which the thinnest class is still wide enough.
 MapScale scale_for(const LabelledArea& area);
 
-// The steps before and after the test together, if they may take that many seconds.
+// The training steps in all, before and after the test: as many as `seconds` allow and the labels
+// are worth, but at least kLeastStepsOfMaps.
 double steps_for(const LabelledArea& area, const MapScale& scale, double seconds);
 
-// How many of them deliver a result that counts, in each round.
+// How many of `workers` must deliver a result to close a round.
 double workers_in_quorum(std::int64_t workers);
 
 struct MapJob {
   MapScale scale{};
-  std::string from;  // empty: random weights
-  double steps = 0;  // as one machine would take them, on the fragments of the results that count
-  double share_of_rate = 1;
+  std::string from;          // empty: random weights
+  double steps = 0;          // the starting weights; empty: random ones
+  double share_of_rate = 1;  // as on one machine, counting only the results within the quorum
   Workforce workforce = {};
   std::uint64_t seed = 1;
-  bool pastes = false;        // parts of fragments into each other, which makes borders
-  bool keeps_levels = false;  // they tell the classes apart, so they vary only a little
+  bool pastes = false;        // CutMix: pastes fragments into each other, which makes borders
+  bool keeps_levels = false;  // brightness and contrast tell the classes apart, so vary them little
   bool is_altered = false;    // the user's keys replace some of the planned length and settings
   const char* model = models::kUnet;
-  std::string augment = {};  // empty: it follows from the two above
+  std::string augment = {};  // the key "augment"; empty: chosen by `pastes` and `keeps_levels`
 };
 
-// The content of a job file without mirrors.
+// Returns the text of a job file that trains `job` under `name`. It names no mirrors.
 std::string plan_map_job(const MapJob& job, const std::string& name);
 
 }  // namespace frag::trainer

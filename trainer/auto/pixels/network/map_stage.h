@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The second stage of `fragtrain auto` for masks and strokes: a network of pixels learns in rounds,
-// here or on a grid, and is tested. Unless the classifier before it is better, it then goes on to
-// learn from all images, and takes its place (docs/reference/pixels.md).
+// The second stage of `fragtrain auto` for masks and strokes: a U-Net is trained, locally or on a
+// grid, and is tested. Unless the pixel classifier of the first stage is better, the U-Net then
+// learns from all images, and replaces that classifier (docs/reference/pixels.md).
 #pragma once
 
 #include <functional>
@@ -18,18 +18,19 @@ namespace frag::trainer {
 
 class MapStage final : public UnetStage {
  public:
-  // Null if no network can be trained and tested; it tells why. A single slide gets one without a
-  // test. May download the first weights.
+  // Sets up the stage, or logs why no U-Net can be trained and tested and returns null. A single
+  // slide gets a U-Net without a test. May download the starting weights.
   static std::unique_ptr<MapStage> consider(const MapTask& task);
 
-  // What the classifier before it may take.
+  // The seconds that the pixel classifier of the first stage may take.
   double seconds_before() const;
-  // Announces its time to the WholeRun, before that classifier learns.
+  // Announces the time of the U-Net to the WholeRun. Call it before the first stage learns.
   void expect() const;
-  // False if the task is too easy; it then says so. Else it will change the test of `learned`,
-  // which must outlive it, and the classifier if the network takes its place. If the classifier
-  // stays, but had no time for all labels, it learns again in the seconds that are left.
+  // Trains the pixel classifier of the first stage again, within `seconds`. It is called if that
+  // classifier beats the U-Net but had no time for all labels, and enough time is left.
   using LearnAgain = std::function<PixelsLearned(double seconds)>;
+  // Whether a U-Net is worth training after `learned`; logs it if the task is too easy. The stage
+  // later updates the test in `learned`, which must outlive it, and the model if the U-Net wins.
   bool follows(PixelsLearned& learned, LearnAgain learn_again);
   void hold_out(const Train& train) override;
   void compare() override;
@@ -47,7 +48,7 @@ class MapStage final : public UnetStage {
 
   PixelsLearned* learned_ = nullptr;
   LearnAgain learn_again_;
-  std::optional<PixelTest> test_;  // of the network, if that has won
+  std::optional<PixelTest> test_;  // of the U-Net; absent unless it has beaten the classifier
 };
 
 }  // namespace frag::trainer

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a network of pixels makes of labelled windows. The network is always packed.
+// Runs a U-Net on labelled windows. Every network here must be packed (Network::pack()).
 #pragma once
 
 #include <cstdint>
@@ -13,11 +13,12 @@
 
 namespace frag::trainer {
 
-// As some_windows(), for that many pixels of the network's input.
+// An even sample of `all` (some_windows()) with about `pixels` pixels at the network's resolution.
 std::vector<Window> windows_for(const Network& network, std::vector<Window> all, double pixels);
 
-// Calls `visit` for each source, on any thread. Its tiles ascend, and have no probabilities.
+// Receives an image and its predicted tiles, in ascending order and without probabilities.
 using MapVisitor = std::function<void(const Picture&, const std::vector<MappedTile>&)>;
+// Predicts `windows` with `network`, and calls `visit` once for each of their images, in parallel.
 void map_windows(Network& network, const LabelledImages& images, const std::vector<Window>& windows,
                  const TilesWanted& wanted, const char* phase, const MapVisitor& visit);
 
@@ -27,14 +28,14 @@ struct HeldOutFold {
   std::vector<Window> windows;
 };
 
-// Of all these folds, ascending.
+// The sources that any of `folds` holds out, ascending.
 std::vector<std::uint32_t> sources_of(const std::vector<HeldOutFold>& folds);
 
-// The pixels of each class in the maps of some of these windows.
+// Predicts a sample of `windows`, and returns the number of pixels that each class gets.
 std::vector<double> mapped_areas(Network& network, const LabelledImages& images,
                                  const std::vector<Window>& windows);
 
-// Describes some of these windows by the network's first stages.
+// Fits the check for unfamiliar images to the network's early features in a sample of `windows`.
 std::optional<PixelFamiliarity> familiarity_of(Network& network, const LabelledImages& images,
                                                std::vector<Window> windows, bool minds_gamma,
                                                std::uint64_t seed);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tests a network of pixels on held-out images, and compares it with the classifier from before it.
+// Tests a U-Net on held-out images, and compares it with the pixel classifier of the first stage.
 #pragma once
 
 #include <cstdint>
@@ -15,29 +15,29 @@
 
 namespace frag::trainer {
 
-// There is at least one fold. The test has no verdict yet.
+// Compares each fold's maps with the labels, without a verdict yet. `folds` must not be empty.
 PixelTest test_networks(std::vector<HeldOutFold> folds, const LabelledImages& images);
 
 class NetworkContest {
  public:
-  // Of an image that both trials have, they have mapped the same pixels. The classifier
-  // stays if its mean IoU is higher by `lead`.
+  // Pairs the images that both trials have; both models must have mapped the same pixels of each.
+  // The classifier stays if its mean IoU exceeds the network's by more than `lead`.
   NetworkContest(const Trial& of_network, const Trial& of_classifier, double lead);
 
-  // If the classifier has mapped only a sample, few pixels may be common, and chance would decide.
-  // Then all maps of each model count as much as the common ones.
+  // Adds all maps of each model, which then weigh as much as the paired ones. If the classifier has
+  // mapped only a sample, few pixels may be common to both, and chance would decide.
   void add_unpaired(Trial of_network, Trial of_classifier);
   bool has_unpaired() const { return unpaired_.has_value(); }
 
   struct MeanIous {
     double network = 0, classifier = 0;
   };
-  // Absent if no image is left without that group.
+  // The mean IoU of each model, leaving out the group `without`. Absent if no image is left.
   std::optional<MeanIous> ious(std::optional<std::uint32_t> without = {}) const;
   bool classifier_stays(std::optional<std::uint32_t> without = {}) const;
 
-  // Gives each group of the network's trial the maps of the model that the other groups favour, so
-  // that no choice has seen it. Returns the images that get those of the classifier.
+  // In the network's `trial`, gives each group the result of the model that the other groups
+  // favour, so the choice cannot flatter it. Returns the images that get the classifier's result.
   std::vector<std::string> make_fair(Trial& trial) const;
 
  private:

@@ -10,11 +10,11 @@
 
 namespace frag::trainer {
 
-// The pixels of each class in the maps of the training images, with these factors for its odds.
+// Returns the predicted pixels per class in the training images, with the odds times `factors`.
 using MappedAreas = std::function<std::vector<double>(std::span<const double> factors)>;
 
-// A factor for the odds of each class, from its labelled pixels. All are 1 if the labels have the
-// proportions of the maps. Each class keeps at least half of its area.
+// Returns a factor for the odds of each class, given its `labelled` pixels. All are 1 if the labels
+// have the proportions of the maps. Each class keeps at least half of its predicted area.
 std::vector<double> odds_after_strokes(std::span<const double> labelled,
                                        const MappedAreas& areas_with);
 
