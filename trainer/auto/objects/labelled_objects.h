@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the sizes of the labelled objects say about the network that learns them.
+// Measures the labelled objects, to choose the scale and augmentation of the U-Net that finds them.
 #pragma once
 
 #include <cstdint>
@@ -11,21 +11,21 @@
 
 namespace frag::trainer {
 
-// In pixels. The width of an object is its area, divided by the longer edge of its box.
+// The sizes of labelled objects, in pixels. An object's width is its area / its box's longer edge.
 struct LabelledObjects {
   std::size_t count = 0;
-  double width = 0;       // between the median of all objects and that of the median image
-  double spread = 0;      // of the logarithms of the images' median widths: half of 80 % of them
-  double least_area = 0;  // below which kShareOfSmallObjects of them lie
+  double width = 0;       // geometric mean of the median over objects and that over images
+  double spread = 0;      // half the 10 to 90 % range of the logs of the images' median widths
+  double least_area = 0;  // the share kShareOfSmallObjects of the objects is smaller
 
   std::int64_t shrink() const;
-  // As in Augmentation.
+  // The largest change of the logarithm of the magnification during training (Augmentation::zoom).
   double zoom() const;
-  // As the key "augment" takes it.
+  // The value of a job's key "augment" for these objects.
   std::string augmentation() const;
 };
 
-// Those of these sources, without the ground.
+// Measures the objects in the masks of `sources`, not the background. All is 0 if there are none.
 LabelledObjects measure_labelled_objects(const SourceStore& store,
                                          const std::vector<std::uint32_t>& sources);
 

@@ -11,12 +11,13 @@
 namespace frag::trainer {
 
 struct TestedObjects {
-  ObjectThresholds thresholds;  // the best for all groups
-  // Each group with the best for the others, so that no choice has seen it. It has no verdict yet.
+  ObjectThresholds thresholds;  // the best on all held-out groups together
+  // Each group is tested with the thresholds that the other groups favour. It has no verdict yet.
   PixelTest test;
 };
 
-// There is at least one fold, and the cards of their networks have the usual thresholds.
+// Chooses thresholds on the held-out windows of `folds`, and matches the found objects with the
+// labels. `folds` must not be empty, and its networks must have the default thresholds.
 TestedObjects test_objects(std::vector<HeldOutFold> folds, const LabelledImages& images);
 
 }  // namespace frag::trainer
