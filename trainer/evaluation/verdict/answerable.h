@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which answers are sure enough to need no check (selective classification). A pure function.
+// Finds the predictions that are confident enough to need no check (selective classification).
 #pragma once
 
 #include <optional>
@@ -11,12 +11,12 @@ namespace frag::trainer {
 
 struct Answerable {
   double target_accuracy = kUsualTargetAccuracy;
-  double share = 0;                           // of the items
-  std::optional<double> least_probability{};  // absent if the share is 0
+  double share = 0;                           // of the items that need no check
+  std::optional<double> least_probability{};  // check answers below it; absent if `share` is 0
 };
 
-// The most answers, from the surest on, that reach the trial's target even with one more mistake.
-// `trial` has items, groups and answers. None has a probability below `lowest`.
+// Finds the lowest threshold of probability, not below `lowest`, whose answers reach the trial's
+// target accuracy even with one more mistake. `trial` needs items, groups and probabilities.
 Answerable find_answerable(const Trial& trial, double lowest = 0);
 
 }  // namespace frag::trainer

@@ -17,15 +17,15 @@ struct Rates {
   Estimate sensitivity, specificity;
 };
 
-// If items are called as `predicted` says.
+// The sensitivity and specificity for the class `label`, given each item's `predicted` class.
 Rates rates_of(const Trial& trial, std::uint32_t label, std::span<const std::uint32_t> predicted);
 
-// The area under the curve, with the score interval of Newcombe (2006, method 5) for the effective
-// counts of both sets. Unlike a bootstrap, it does not shrink to a point if all ranks are right.
+// The ROC AUC of the class `label`, with Newcombe's score interval (2006, method 5) for effective
+// counts. Unlike a bootstrap, that interval does not shrink to a point if all ranks are right.
 Estimate area_under_curve(const Trial& trial, std::uint32_t label);
 
-// The rates if items are called from each probability on, from (0, 1) to (1, 0). With more than
-// `most` thresholds, it takes that many at equal distances.
+// The ROC curve of the class `label`: its rates at falling thresholds, from sensitivity 0 to 1. If
+// there are more than `most` thresholds, that many are taken at equal steps of rank.
 std::vector<Rates> roc_curve(const Trial& trial, std::uint32_t label, std::size_t most);
 
 }  // namespace frag::trainer

@@ -12,18 +12,20 @@
 
 namespace frag::trainer {
 
-// Each item's weight in the balanced accuracy: they sum to 1, and equally for all classes.
+// Each item's weight in the balanced accuracy. The weights sum to 1, and all classes weigh alike.
 std::vector<double> balanced_weights(const Trial& trial);
 
-// `trial` has items and groups. `cross_validated` widens the interval.
+// The balanced accuracy of `predicted`, with its 95 % interval over groups, which `cross_validated`
+// widens. `trial` must have items and groups.
 Estimate estimate_accuracy(const Trial& trial, std::span<const std::uint32_t> predicted,
                            bool cross_validated);
 
-// How much the balanced accuracy of `after` exceeds that of `before`, on the same items.
+// A difference in balanced accuracy between two predictions for the same items.
 struct Gain {
   double value = 0;
   double error = 0;  // the standard error, over groups
 };
+// How much the balanced accuracy of `after` exceeds that of `before`. Both hold a class per item.
 Gain paired_gain(const Trial& trial, std::span<const std::uint32_t> before,
                  std::span<const std::uint32_t> after);
 

@@ -10,6 +10,7 @@ namespace frag::trainer::of_items {
 
 extern const TaskMeasures kMeasures;
 
+// These implement the members of TaskMeasures with the same names; measures.h describes them.
 std::vector<std::string> short_sentences(const Verdict& verdict);
 std::vector<std::string> details(const Verdict& verdict);
 Json keys(const Verdict& verdict);

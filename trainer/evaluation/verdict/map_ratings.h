@@ -14,21 +14,22 @@
 
 namespace frag::trainer {
 
-// Measures of the maps at these places of a trial, which may repeat.
+// Computes some measures over the trial's maps with the given indices, which may repeat.
 using MapStatistics =
     std::function<std::vector<double>(const Trial&, std::span<const std::uint32_t>)>;
 using MapFilter = std::function<bool(const TestedMap&)>;
 
-// Of the maps that count. The intervals are those of the bootstrap over groups, widened for their
-// small number by Student's t (Hesterberg 2015).
+// Rates each of the `statistics` over the maps that pass the filter `counts`. The intervals come
+// from a bootstrap over groups, widened for their small number by Student's t (Hesterberg 2015).
 std::vector<Rating> rate_maps(const Trial& trial, const MapFilter& counts,
                               const MapStatistics& statistics);
 
-// With the decimals of the measure itself, which would else seem to lie outside a narrow interval.
+// Formats as "0.712 to 0.804". With fewer decimals, a score could seem to lie outside its interval.
 std::string overlap_range(const Interval& interval);
 
-// A rating is the key and KEY_interval, and both may be null. Errc::bad_input begins with `what`.
+// Writes `rating` as the keys KEY and KEY_interval, with null for what is absent.
 void put_rating(Json& json, const std::string& key, const std::optional<Rating>& rating);
+// These two read `key`, and return nothing for null. Their Errc::bad_input begins with `what`.
 std::optional<Rating> rating_at(const Json& json, const std::string& key, const std::string& what);
 std::optional<double> number_at(const Json& json, const std::string& key, const std::string& what);
 

@@ -15,13 +15,13 @@ namespace frag::trainer {
 using SketchSides = std::array<std::size_t, 4>;
 
 struct BurnedMark {
-  std::uint32_t item = 0;  // that shows it best
+  std::uint32_t item = 0;  // the item that shows the mark best
   SketchSides box{};
-  SketchSides crop{};  // the margins that hold it
+  SketchSides crop{};  // how much to cut off each edge to remove the mark
 };
 
-// The largest one in the trial's sketches. A pattern that reaches the middle of the images is taken
-// for their subject.
+// Finds the largest burned-in mark, such as a scale bar, that the sketches of one class share and
+// another class lacks. A pattern that reaches the middle of the images is taken for their subject.
 std::optional<BurnedMark> find_mark(const Trial& trial);
 
 }  // namespace frag::trainer

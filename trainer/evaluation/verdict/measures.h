@@ -14,31 +14,32 @@
 namespace frag::trainer {
 
 struct TaskMeasures {
-  const char* name;     // of the score, as "balanced accuracy"
-  const char* caption;  // of a chart of it
+  const char* name;     // of the main score, as "balanced accuracy"
+  const char* caption;  // of a chart of the main score
 
-  // Completes a verdict that has the counts of the trial, whose items all have groups.
+  // Adds scores and warnings to `verdict`, which has the counts of `trial`. All items need groups.
   void (*measure)(const Trial& trial, Verdict& verdict);
-  // Absent if it is untested.
+  // The main score of the model, and that of one class. Each is absent if it is untested.
   std::optional<Rating> (*score)(const Verdict& verdict);
   std::optional<Rating> (*class_score)(const ClassVerdict& one);
-  // Of a verdict with a score that is better than chance.
+  // Grades a verdict, which must have a score that is better than chance.
   Grade (*grade)(const Verdict& verdict);
 
-  // What to expect, or why that is unknown. The first sentence is the headline.
+  // Sentences on what accuracy to expect, or why that is unknown. The first is the headline.
   std::vector<std::string> (*sentences)(const Verdict& verdict);
-  // The same for a summary, which has no table of the classes.
+  // The few sentences of a summary, which has no table of the classes.
   std::vector<std::string> (*short_sentences)(const Verdict& verdict);
-  // That table and what follows it, as paragraphs of ended lines; some may be empty.
+  // The table of the classes, then further paragraphs. Lines end in newlines; some may be empty.
   std::vector<std::string> (*details)(const Verdict& verdict);
 
-  // Its own keys of the verdict's JSON.
+  // The keys of the verdict's JSON that are specific to the task.
   Json (*keys)(const Verdict& verdict);
-  // What weights carry of that whole JSON, and the way back.
+  // Selects, from the verdict's whole JSON `all`, the figures that a file of weights stores.
   Json (*figures)(const Verdict& verdict, const Json& all);
+  // Restores a verdict from the `figures` of a file of weights. Errors begin with `what`.
   Verdict (*read)(const Json& figures, const std::vector<std::string>& classes,
                   const std::string& what);
-  // CSV, with a row per item.
+  // The results as CSV, with a row per item.
   std::string (*table)(const Trial& trial, const Verdict& verdict);
 };
 

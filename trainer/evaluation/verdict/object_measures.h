@@ -8,18 +8,19 @@
 
 namespace frag::trainer::of_objects {
 
-// Of the share that a class has of the objects.
+// A verdict warns if a class's share of an image's objects is off by more than this, on average.
 inline constexpr double kMostErrorOfShare = 0.05;
 
 extern const TaskMeasures kMeasures;
 
-// Whether its test has shown too many mistakes, or wrong counts, sizes or classes.
+// Whether the test of objects has shown too many mistakes, or wrong counts, sizes or classes.
 bool are_unreliable(const Verdict& verdict);
-// The table of what became of the objects, with its header first; empty if they are untested.
+// The table of matched, missed, merged, split and surplus objects, header first; empty if untested.
 std::vector<std::vector<std::string>> fate_rows(const Verdict& verdict);
-// As "+4.2 %".
+// Formats a share with its sign, as "+4.2 %".
 std::string signed_percent(double share);
 
+// These implement the members of TaskMeasures with the same names; measures.h describes them.
 std::vector<std::string> sentences(const Verdict& verdict);
 std::vector<std::string> short_sentences(const Verdict& verdict);
 std::vector<std::string> details(const Verdict& verdict);

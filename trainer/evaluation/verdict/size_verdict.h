@@ -13,24 +13,24 @@
 
 namespace frag::trainer {
 
-// For one class.
+// The number and sizes of one class's regions in the predicted maps, next to those in the masks.
 struct SizeVerdict {
-  std::size_t regions = 0;  // whole ones in the masks
-  double indented = 0;      // as in RegionSizes, in the masks
-  bool clustered = false;   // the labels tell objects apart, and many of these seem to touch
-  // In the order of kSizeMeasures, and in pixels. Absent if there was nothing to measure.
+  std::size_t regions = 0;  // the number of whole regions in the masks
+  double indented = 0;      // RegionSizes::indented() of the masks
+  bool clustered = false;   // the labels tell objects apart, and many objects seem to touch
+  // The kSizeMeasures of masks and maps, with lengths in pixels. Absent if nothing was measured.
   std::array<std::optional<double>, kSizeMeasures.size()> labelled{}, mapped{};
 
-  // "good", "off", "doubtful" (it agrees, but objects seem to touch) or "untested".
+  // Grades one of kSizeMeasures: "good", "off", "doubtful" (but objects seem to touch), "untested".
   std::string grade(std::size_t measure) const;
-  // As "+4 %"; for one that is tested.
+  // How far the maps differ from the masks in a tested `measure`, as "+4 %" or "not found".
   std::string deviation(std::size_t measure) const;
 };
 
 SizeVerdict judge_sizes(const RegionSizes& labelled, const RegionSizes& mapped, bool of_objects);
 
 Json to_json(const SizeVerdict& verdict);
-// Untested for null. Errc::bad_input begins with `what`.
+// Reads what to_json() wrote; null gives an untested verdict. Errc::bad_input begins with `what`.
 SizeVerdict size_verdict_from_json(const Json& json, const std::string& what);
 
 }  // namespace frag::trainer

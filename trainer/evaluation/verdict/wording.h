@@ -16,18 +16,18 @@ std::string finding_of_kind(const std::string& kind);
 // The grade of a verdict with warnings or flawed data. Its sentence names the first cause.
 Grade misleading_grade(const Verdict& verdict);
 
-// "85 %"; a decimal is added if rounding would give 0 or 100 wrongly.
+// Formats a share as "85 %". A decimal is added if rounding would give 0 or 100 wrongly.
 std::string percent_text(double share);
-// "66 to 89 %"
+// Formats an interval of shares as "66 to 89 %".
 std::string percent_range(const Interval& interval);
-// A user's text on one line, with at most `width` characters.
+// Shortens a user's text to one line of at most `width` characters.
 std::string short_name(const std::string& name, std::size_t width = 40);
-// Each sentence begins a line, and is wrapped for a terminal.
+// Joins `sentences` for a terminal: each begins a line and is wrapped.
 std::string lines_of(const std::vector<std::string>& sentences);
-// Its name, or its unit and number from 1.
+// The name of `item` for display; if it has none, its unit and number from 1, as "image 3".
 std::string item_name(const Trial& trial, std::size_t item);
 
-// The rest is for a class per item.
+// The remaining functions are for classifiers of items, not for maps or objects.
 
 // The classes that have a recall, the lowest first; among equals, those with fewer groups.
 std::vector<std::uint32_t> classes_by_recall(const Verdict& verdict);
@@ -39,18 +39,18 @@ std::optional<double> plain_accuracy(const Verdict& verdict);
 // What the balanced accuracy leaves out, as "the class ash (2 groups), of which it has missed 1 of
 // 4 images"; empty if all classes count.
 std::string omitted_text(const Verdict& verdict);
-// Whether it is far less accurate if similar images are held out together.
+// Whether the balanced accuracy falls by more than 0.05 if similar images are held out together.
 bool depends_on_specimens(const Verdict& verdict);
 
-// What to expect, or why that is unknown. The first sentence is the headline.
+// Sentences on what accuracy to expect, or why that is unknown. The first is the headline.
 std::vector<std::string> accuracy_sentences(const Verdict& verdict);
-// The same without what explains the terms, and with the range of the classes.
+// Sentences on the accuracy for a summary: they explain no terms, and add the lowest recall.
 std::vector<std::string> short_accuracy_sentences(const Verdict& verdict);
-// Whether more images will help, and of which classes; may be empty.
+// Sentences on whether more images will help, and of which classes; may be empty.
 std::vector<std::string> outlook_sentences(const Verdict& verdict);
-// How many labels look wrong; empty if they were not judged.
+// A sentence on how many labels look wrong; empty if they were not judged.
 std::string doubt_sentence(const Verdict& verdict);
-// "oak (3), ash (1), others (2)", with names of at most `width` characters.
+// Lists what `one` was mistaken for, as "oak (3), others (2)". Names are cut to `width` characters.
 std::string mistakes_text(const Verdict& verdict, const ClassVerdict& one, std::size_t width);
 
 }  // namespace frag::trainer
