@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The threads and the device that compute in this process. They are those of oneTBB and the
-// processor, except in a program with networks, where they are those of LibTorch.
+// Runs parallel work on the compute threads of this process, and names its device. These are
+// oneTBB's threads and the CPU, or LibTorch's threads and device in a program with networks.
 #pragma once
 
 #include <cstddef>
@@ -12,30 +12,30 @@
 namespace frag::trainer {
 
 int compute_threads();
-// "cpu" or "cuda:0".
+// The name of the device that computes, such as "cpu" or "cuda:0".
 std::string compute_device();
 
-// From this many calls on, side_by_side() shares them out even if there are more threads.
+// With this many calls, side_by_side() runs them in parallel even if some threads stay idle.
 inline constexpr std::int64_t kEnoughSideBySide = 8;
 
-// Calls work(i) for each i below `count`. With enough calls for the threads, each thread takes
-// whole calls. Otherwise this thread makes them in turn, and each may use all threads. Returns when
-// all have ended; after an exception, none begins.
+// Calls work(i) for each i below `count`, and waits. With enough calls for the threads, they run in
+// parallel. Otherwise they run in turn on this thread, and each may use all threads. After an
+// exception, no further call begins.
 void side_by_side(std::size_t count, const std::function<void(std::size_t)>& work);
 
-// Whether this many images, with these pixels in all, are enough for one call of side_by_side().
-// More would keep the threads a little busier, but need more memory.
+// Whether a batch of `images` images, with `pixels` pixels in total, is large enough for one call
+// of side_by_side(). More would keep the threads a little busier, but need more memory.
 bool fills_threads(std::size_t images, std::int64_t pixels);
 
-// The library behind these functions.
+// The threading library behind compute_threads(), compute_device() and side_by_side().
 struct ComputeBackend {
   int (*threads)();
   std::string (*device)();
-  // Calls `work` on each thread, and waits for all. Where that is impossible, it calls it once.
+  // Calls `work` once on each thread and waits for all. If that is impossible, calls `work` once.
   void (*on_each_thread)(const std::function<void()>& work);
 };
-// Call it before main(). trainer/nn does, since LibTorch and oneDNN would start threads of their
-// own within those of oneTBB.
+// Replaces oneTBB as the source of compute threads; call it before main(). trainer/nn does so,
+// since LibTorch and oneDNN would start threads of their own within oneTBB's.
 void set_compute_backend(const ComputeBackend& backend);
 
 }  // namespace frag::trainer

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the card of a new network says about its data.
+// Derives a new network's model card from its dataset, and the recipe for pixel classification.
 #pragma once
 
 #include <string>
@@ -9,10 +9,10 @@
 
 namespace frag::trainer {
 
-// Input, mean and deviation are those of `sample`, which was read from the catalogue.
+// A card for a new `model`, with the input shape and pixel statistics of `sample` from `catalog`.
 ModelCard card_of_data(const std::string& model, const Catalog& catalog, const FragmentSet& sample);
 
-// With small upright fragments that cover each image, whatever it shows.
+// `recipe` changed to cut upright fragments of kLattice px that cover each image, even if blank.
 Recipe with_tiles_for_pixels(const Recipe& recipe);
 
 }  // namespace frag::trainer

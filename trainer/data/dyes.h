@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The names that files give to their channels, such as DAPI and GFP. Any thread.
+// Reads the names that image files give to their channels, such as DAPI and GFP. Thread-safe.
 #pragma once
 
 #include <span>
@@ -12,18 +12,19 @@
 
 namespace frag::trainer {
 
-// The names of the picked channels of a page. Empty unless each has a name of its own.
+// The names of a page's `picked` channels. Empty if one is unnamed, generic ("Ch 1") or not unique.
 std::vector<std::string> dyes_of(const ImageFile& file, std::uint32_t page,
                                  const PickedChannels& picked);
 
-// The channels of the page that have these names; empty if it lacks one.
+// The indices of a page's channels named `dyes`. Empty if a name is missing or occurs twice.
 PickedChannels channels_named(const ImageFile& file, std::uint32_t page,
                               const std::vector<std::string>& dyes);
 
-// The dyes of up to 64 of these sources, each list once. Empty if the files are out of reach.
+// The distinct lists of channel names in up to 64 of `sources`. Empty if the recipe picks no
+// channels, or the original files cannot be read.
 std::vector<std::vector<std::string>> dyes_in(const SourceStore& store,
                                               std::span<const std::uint32_t> sources);
-// The same for the sources of a sample.
+// The distinct lists of channel names in up to 64 source images of `sample`; empty if unknown.
 std::vector<std::vector<std::string>> dyes_in(const Access& access, const FragmentSet& sample);
 
 }  // namespace frag::trainer

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a part of a job for features consists of: a list of entries. [FIRST, COUNT] stands for the
-// fragments with these ids, and [SOURCE, TILE, INPUT, TURNED, [NUMBER, ...]] for views.
-//
-// Pure functions. All throw Errc::bad_input if the entry does not fit the dataset.
+// Parses the entries that make up a part of a job that computes features. [FIRST, COUNT] stands for
+// a range of fragment ids, and [SOURCE, TILE, INPUT, TURNED, [NUMBER, ...]] for views. The
+// functions are pure, and throw Errc::bad_input if the entry does not fit the dataset.
 #pragma once
 
 #include <cstdint>
@@ -14,11 +13,11 @@
 
 namespace frag::trainer {
 
-inline constexpr char kFeatureParts[] = "features";
-inline constexpr std::uint64_t kFragmentsOfEntry = 16;     // at most
-inline constexpr std::int64_t kLargestInputOfPart = 4096;  // pixels per edge
+inline constexpr char kFeatureParts[] = "features";        // the kind of such a rounds::Computation
+inline constexpr std::uint64_t kFragmentsOfEntry = 16;     // the most fragments in one entry
+inline constexpr std::int64_t kLargestInputOfPart = 4096;  // the largest input edge, in pixels
 
-// Tiles of view_grid() for that scale.
+// The views to compute of one source image. `tiles` are numbers in the view_grid() of `scale`.
 struct WantedViews {
   std::uint32_t source = 0;
   ViewScale scale;

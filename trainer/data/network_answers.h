@@ -11,13 +11,13 @@
 
 namespace frag::trainer {
 
-// The network's outputs are not finite: training it failed.
+// Thrown if a network's outputs are NaN or infinite, which means that its training has failed.
 class NoNumbers : public Error {
  public:
   explicit NoNumbers(const std::string& message) : Error(Errc::bad_input, message) {}
 };
 
-// Where a network sees evidence for a class, in the resolution of its last maps.
+// Heatmaps of where a network sees evidence for a class, at the size of its last feature maps.
 struct ActivationMaps {
   std::int64_t edge = 0;      // 0: the model has no maps
   std::vector<float> values;  // [fragments, edge, edge], at least 0

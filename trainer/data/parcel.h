@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a worker gets of a part of a prediction: the pixels that the model reads, and what to make
-// of them. Each parcel is one source of the job's dataset (python/worker/protocol.md). Values.
+// A parcel is what a worker gets for a part of a prediction: the pixels that the model reads, and
+// instructions. Each is stored as one source of the job's dataset (python/worker/protocol.md).
 #pragma once
 
 #include <cstdint>
@@ -12,22 +12,23 @@
 
 namespace frag::trainer {
 
-inline constexpr char kPredictedParts[] = "predict";
+inline constexpr char kPredictedParts[] = "predict";  // the kind of such a rounds::Computation
 
 struct Parcel {
-  Json order = Json::object();
-  Image pixels{};      // a region, or tiles below each other; empty if nothing is left to compute
-  double seconds = 0;  // of one core, as estimated
-  std::uint64_t result_bytes = 0;  // at most
+  Json order = Json::object();  // tells the model what to compute from `pixels`
+  Image pixels{};      // a region, or tiles stacked vertically; empty if nothing is left to compute
+  double seconds = 0;  // the estimated time to compute it on one core
+  std::uint64_t result_bytes = 0;  // an upper bound on the size of the result
 };
 
-// The source of a parcel is a grey image of its bytes, so that one recipe serves any channels and
-// bits. A job lists the order with the number of that source, and with these two.
+// The raw bytes of `pixels` as an 8-bit grey image, so that one recipe serves any pixel format.
 Image stored_parcel(const Image& pixels);
+// A parcel's entry in a job: its `order`, with the keys "source", "channels" and "bits".
 Json entry_of_parcel(const Parcel& parcel, std::uint32_t source);
 
-// Both throw Errc::bad_input if the entry does not fit.
+// The number of the source that stores the parcel. Errc::bad_input if `catalog` lacks it.
 std::uint32_t source_of_parcel(const Json& entry, const Catalog& catalog);
+// Reverses stored_parcel(). Errc::bad_input if the entry's channels and bits do not fit `stored`.
 Image pixels_of_parcel(const Json& entry, const Image& stored);
 
 }  // namespace frag::trainer

@@ -14,14 +14,14 @@
 
 namespace frag::trainer {
 
-// A safetensors file, whose card is `head` and whose tensors are bytes.
+// A JSON `head` and named byte arrays. It is stored as a safetensors file whose card is `head`.
 struct ComputedPart {
   Json head = Json::object();
   std::map<std::string, std::string> blobs = {};
-  std::int64_t fragments = 0;  // for the worker's speed
+  std::int64_t fragments = 0;  // how many were computed, to measure the worker's speed
 
   static ComputedPart failed(const std::string& why) { return {{{"failure", why}}}; }
-  // Why the worker could not compute it; empty if it could.
+  // Why the worker could not compute this part; empty if it succeeded.
   std::string failure() const { return json_get_or<std::string>(head, "failure", "", "a result"); }
 
   template <class Number>
@@ -35,7 +35,7 @@ struct ComputedPart {
   void append(const ComputedPart& more) {
     for (const auto& [name, bytes] : more.blobs) blobs[name] += bytes;
   }
-  // Empty if it is absent.
+  // The blob `name` as an array of numbers; empty if there is no such blob.
   template <class Number>
   std::vector<Number> get(const std::string& name) const {
     const auto blob = blobs.find(name);
@@ -47,7 +47,7 @@ struct ComputedPart {
 };
 
 std::string write_part(const ComputedPart& part, const rounds::ResultReport& report);
-// Errc::bad_input if it is malformed.
+// Parses the bytes that write_part() returned. Errc::bad_input if they are malformed.
 ComputedPart read_part(std::string file);
 
 }  // namespace frag::trainer

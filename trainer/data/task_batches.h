@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The batches of a lease as bytes, for workers that have no code for images. They are those that
-// `fragtrain worker` makes for itself. python/worker/protocol.md describes the format.
-//
-// A batch is a pure function of the request and its number. One thread at a time.
+// Renders a lease's batches as bytes (python/worker/protocol.md), for workers without image code.
+// They equal the batches that `fragtrain worker` makes for itself, and each is a pure function of
+// the request and its number. One thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +18,11 @@
 
 namespace frag::trainer {
 
-// Each request puts the whole sample in order, and each batch is in memory as a whole.
+// A mirror's limits: each request orders the whole sample, and each batch is held whole in memory.
 inline constexpr std::uint64_t kMostFragmentsOfRenderedTask = 1'000'000;
 inline constexpr std::uint64_t kMostBytesOfRenderedBatch = std::uint64_t{64} << 20;
 
-// Whether a task with that many fragments is within these limits.
+// Whether a training task is small enough, in fragments and bytes per batch, for mirrors to render.
 bool mirrors_render(const TrainSpec& local, const InputShape& shape, std::uint64_t fragments);
 
 struct BatchSource {
@@ -40,17 +39,17 @@ class TaskBatches {
   virtual ~TaskBatches() = default;
 
   virtual std::uint64_t size() const = 0;
-  // No less than the pixels of that batch take.
+  // An upper bound on the bytes of the pixels of batch `number`.
   virtual std::uint64_t bytes_of(std::uint64_t number) const = 0;
-  // What holds for all batches. It may look at every fragment of the sample.
+  // Facts on the whole task, such as counts of fragments and classes. May scan the whole sample.
   virtual Json outline() const = 0;
-  // Appends a line of JSON and the pixels, and returns the number of fragments or views. Errors as
-  // BatchSource::pixels.
+  // Appends batch `number` to `out`, as a line of JSON and the pixels. Returns the number of its
+  // fragments or views. Errors as BatchSource::pixels.
   virtual std::size_t append(std::uint64_t number, BatchForm form, std::string& out) = 0;
 };
 
-// `request` is {"lease": ..., "input": ...}, from any sender. Errc::bad_input if it is malformed,
-// does not fit the dataset, or exceeds a limit; errors as Sampler::draw.
+// The batches for `request`, an untrusted {"lease": ..., "input": ...}. Errc::bad_input if it is
+// malformed, does not fit the dataset, or exceeds a limit; errors as Sampler::draw.
 std::unique_ptr<TaskBatches> batches_of_task(const Json& request, const BatchSource& source);
 
 }  // namespace frag::trainer

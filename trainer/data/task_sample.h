@@ -19,14 +19,14 @@ struct TaskSample {
   SampleSpec spec;
   SampleList list;
   bool instead = false;    // `list` is not what `spec` draws from the whole catalogue
-  bool own = false;        // it comes from other images than the job's
-  bool unchecked = false;  // these may include some that the job reserves
-  ReadFragments read{};    // default: that of `access`
+  bool own = false;        // the images are the worker's own, not the job's dataset
+  bool unchecked = false;  // the images may include some that the job holds out
+  ReadFragments read{};    // reads the fragments; empty: `access` does
 
   std::vector<std::uint64_t> class_counts() const;
 };
 
-// The sample that `spec` draws. Errors as Sampler::draw.
+// Draws the sample `spec` from the dataset of `access`. Errors as Sampler::draw.
 TaskSample draw_task_sample(std::shared_ptr<Access> access, const SampleSpec& spec);
 
 struct TaskLength {
@@ -37,15 +37,15 @@ struct TaskLength {
 
 TaskLength length_of_task(const TrainSpec& local, std::uint64_t fragments);
 
-// What a loader reads for a task after `earlier` tasks of its partition. `sample` must outlive it.
-// Throws Errc::bad_input if the augmentation needs sources that the sample does not have.
+// Plans a loader for a task that follows `earlier` tasks of its partition. `sample` must outlive
+// the plan. Errc::bad_input if the augmentation needs sources that the sample does not have.
 LoaderPlan plan_of_task(const TaskSample& sample, const TrainSettings& settings, InputShape shape,
                         std::int64_t earlier);
-// The same for a sample without an `access`.
+// Plans a task's loader from `catalog`, for a `sample` without `access`. Both must outlive it.
 LoaderPlan plan_of_task(const Catalog& catalog, const TaskSample& sample,
                         const TrainSettings& settings, InputShape shape, std::int64_t earlier);
 
-// The number of different fragments that such a plan reads.
+// The number of distinct fragments that a plan from plan_of_task() reads.
 std::int64_t distinct_fragments(const LoaderPlan& plan);
 
 // Throws Errc::bad_input if `local` pads tiles, or rotates whole images without padding them.

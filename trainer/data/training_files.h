@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What only the files of a dataset can tell a model's card. Any thread.
+// Reads facts for a model's card that only a dataset's original image files have. Thread-safe.
 #pragma once
 
 #include <span>
@@ -10,10 +10,10 @@
 
 namespace frag::trainer {
 
-// From some of these sources, each named once. Unknown if the original files are out of reach.
+// The bit depth and data bar of up to 16 of the distinct `sources`; 0 without the original files.
 TrainingFiles training_files(const SourceStore& store, std::span<const std::uint32_t> sources);
 
-// Writes the files and the dyes of the sample into the card, and warns if the dyes disagree.
+// Sets `files` and `dyes` of `card` from the sample's images. Warns if their channel names differ.
 void record_files(ModelCard& card, const Access& access, const FragmentSet& sample);
 
 }  // namespace frag::trainer

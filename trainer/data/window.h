@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a network of pixels sees of a fragment: a square near its centre, whatever the size of the
-// dataset's tiles (docs/reference/pixels.md). Pure functions.
+// Places the training crop of a network of pixels: a square near a fragment's centre, whatever the
+// size of the dataset's tiles (docs/reference/pixels.md). Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -12,9 +12,8 @@
 
 namespace frag::trainer {
 
-// A square of `edge` pixels around a random point of the fragment. An upright one lies within the
-// source if that is large enough. With `rotate`, most are rotated and zoomed, and may extend
-// beyond.
+// A crop of `edge` pixels around a random point of fragment `id`. An upright one lies within the
+// source if it fits. With augment.rotate, 3 of 4 are rotated and zoomed, and may cross its border.
 TileView window_of(const Catalog& catalog, FragmentId id, std::int64_t edge, std::uint64_t seed,
                    const Augmentation& augment);
 
