@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Slurm's lists of machines. Pure function; any thread.
+// Parses Slurm's compressed lists of host names. Thread-safe.
 #pragma once
 
 #include <optional>
@@ -9,8 +9,7 @@
 
 namespace frag::trainer {
 
-// The first name of a list such as "cpu7,gpu[3-5]" or "rack[1-2]-node[08,10-12]-ib"; nullopt if the
-// list does not begin with one.
+// The first host of a list such as "gpu[3-5],cpu7", here "gpu3"; nullopt if empty or malformed.
 std::optional<std::string> first_host(std::string_view list);
 
 }  // namespace frag::trainer

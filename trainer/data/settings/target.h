@@ -22,12 +22,12 @@ enum class Target {
 };
 
 struct TaskFacts {
-  // As results and verdicts state it. Empty: they name the kind of item.
+  // What gets an answer, as results and verdicts name it. Empty: they name the kind of item.
   std::string_view unit;
-  // Its labels and answers are maps of an image. So fragments bring their masks, a network gives a
-  // plane for each class, and a result keeps label images.
+  // Whether labels and answers are per-pixel maps. Fragments then come with masks, the network
+  // outputs a plane per class, and a result keeps label images.
   bool has_maps;
-  // Its masks and its network have the depths of objects too (libfrag/image/objects/).
+  // Whether masks and outputs include distance maps ("depths") of objects (libfrag/image/objects/).
   bool has_depths = false;
 };
 

@@ -10,20 +10,20 @@
 
 namespace frag::trainer {
 
-// The name of the model.
+// The model name of the vision transformer, as in --model and in model cards.
 inline constexpr char kTransformer[] = "vit";
 
-// What the head gets.
+// How a transformer's output tokens become the features that the classification head reads.
 enum class TokenPooling {
   class_token,
-  class_and_mean,  // joined to the mean of the patches' tokens
+  class_and_mean,  // the class token, concatenated with the mean of the patch tokens
 };
 inline constexpr const char* kPoolingNames[] = {"class", "class-mean"};
 
-// How learned positions are brought to another number of patches. All are bicubic.
+// How position embeddings are resized for another number of patches. All methods are bicubic.
 enum class PositionResizing {
-  antialiased,  // timm, and DINOv2 with registers
-  plain,        // transformers
+  antialiased,  // as in timm, and in DINOv2 with registers
+  plain,        // as in the library `transformers`
   offset,       // Meta's DINOv2 without registers: as if there were 0.1 patches more
 };
 inline constexpr const char* kPositionResizingNames[] = {"antialiased", "plain", "offset"};
@@ -46,7 +46,7 @@ struct TransformerShape {
 
 Json to_json(const TransformerShape& shape);
 
-// Throws Errc::bad_input that begins with `what` and names the key.
+// Parses and checks a shape. Throws Errc::bad_input, which begins with `what` and names the key.
 TransformerShape transformer_shape_from_json(const Json& json, const std::string& what);
 
 // Throws Errc::usage for a name that is not in kPoolingNames.

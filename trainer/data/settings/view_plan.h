@@ -13,42 +13,42 @@
 
 namespace frag::trainer {
 
-// As in libfrag/image/bicubic.h. With bilinear views, DINOv2-S lost 0.08 on images of 32 px.
+// How views are resized (libfrag/image/bicubic.h). Bilinear cost DINOv2-S 0.08 on 32 px images.
 inline constexpr const char* kViewResizing =
     "area means (cv2.INTER_AREA) along edges that shrink, then Pillow's BICUBIC along the others";
 
-// The views of one size.
+// One scale of a classifier: the size and number of the crops ("views") that it takes of an image.
 struct ViewScale {
   std::int64_t tile = 0;   // edge in pixels of the image; 0: the whole image
   std::int64_t input = 0;  // edge in pixels that a view is resized to
-  std::int64_t most = 1;   // views per image
+  std::int64_t most = 1;   // the largest number of views per image
   // Width of the gated attention that weighs the views; 0: they count equally.
   std::int64_t attention = 0;
   bool turned = false;    // tile number k is rotated by k quarter turns
   bool logistic = false;  // its head was fitted by logistic regression
-  // The card of a network that was trained for this scale alone; null: the classifier's encoder
-  // sees it. Only the last of several scales may have one.
+  // The model card of a network that was trained for this scale alone; null if the scale uses the
+  // classifier's encoder. Only the last of several scales may have such a network.
   Json network = {};
-  // Its tiles lie side by side in the middle of the image, and are seen again in further turns.
+  // Whether the tiles adjoin in the image's middle; if fewer than `most`, they repeat rotated.
   bool central = false;
-  bool shown = false;  // by maps, though it has a network
+  bool shown = false;  // heatmaps show this scale, although it has its own `network`
 
   bool operator==(const ViewScale&) const = default;
 };
 
-// If the first scale alone is sure of an image, its answer is final and no other scale is computed.
+// An early exit: if the first scale alone is confident of an image, no other scale is computed.
 struct Shortcut {
-  double factor = 1;       // makes its logits those of the image
-  double probability = 1;  // that a class needs, by those logits
+  double factor = 1;       // multiplies the first scale's logits to give the image's
+  double probability = 1;  // the least probability of the top class for the early exit
 
   bool operator==(const Shortcut&) const = default;
 };
 
 struct ViewPlan {
   std::vector<ViewScale> scales;  // largest first; empty: the network classifies fragments
-  // The least and the largest shorter edge of the training images, in pixels.
+  // The range of the shorter edges of the training images, in pixels.
   std::int64_t least_edge = 0, most_edge = 0;
-  // The class belongs to all images of a group together. `group` is the recipe's key, if known.
+  // Whether a whole group of images gets one class. `group` is the recipe's grouping key, if known.
   bool per_group = false;
   std::string group = {};
   std::optional<Shortcut> shortcut = {};  // only without attention, groups and a network of its own
@@ -57,23 +57,23 @@ struct ViewPlan {
   std::optional<double> shown_accuracy = {};
 
   bool empty() const { return scales.empty(); }
-  // The number of scales that the encoder sees.
+  // The number of scales that use the classifier's encoder, and not a network of their own.
   std::size_t encoded() const {
     return scales.size() - (empty() || scales.back().network.is_null() ? 0 : 1);
   }
-  // The number of those that it sees of every image.
+  // The number of encoder scales that are computed for every image: 1 with a shortcut, else all.
   std::size_t always_encoded() const { return shortcut ? 1 : encoded(); }
-  // The scale that maps show: one that says so, the one with attention, or else the encoder's last.
+  // The index of the heatmaps' scale: the marked one, one with attention, or the encoder's last.
   std::size_t shown() const;
   bool operator==(const ViewPlan&) const = default;
 };
 
 Json to_json(const ViewScale& scale);
 Json to_json(const ViewPlan& plan);
-// Throws Errc::bad_input that begins with `what` and names the key.
+// Parses and checks a plan. Throws Errc::bad_input, which begins with `what` and names the key.
 ViewPlan view_plan_from_json(const Json& json, const std::string& what);
 
-// "the whole image", "6 rotated fragments of 128 px".
+// Describes a scale for the user, as in "the whole image" or "6 rotated fragments of 128 px".
 std::string describe(const ViewScale& scale);
 
 }  // namespace frag::trainer
