@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A project's application leaves libraries out. The loader gives their functions the address 0.
+// Explains calls into libraries that a packed BOINC application omits; their functions are null.
 #pragma once
 
 namespace frag::boinc {
 
-// From now on, a call of such a function, in any thread, prints what to do and ends the program
-// with the status of Errc::not_found. Other faults remain crashes. Does nothing in a fragtrain that
-// the host has installed.
+// Installs a SIGSEGV handler: a call of address 0, in any thread, prints advice and exits with the
+// status of Errc::not_found. Other faults still crash. Does nothing outside a packed application.
 void explain_calls_of_absent_libraries();
 
 }  // namespace frag::boinc

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// PROJECT/apps/fragtrain/VERSION/PLATFORM: what a project offers its hosts. They get the newest
-// version of their platform.
+// Manages PROJECT/apps/fragtrain/VERSION/PLATFORM, the application that a BOINC project offers. A
+// host gets the newest version for its platform.
 //
 // Version 1.0 is a script that starts the host's own fragtrain. Packed applications are 2.0, 3.0
 // and so on; one that equals the newest of its platform adds no version.
@@ -16,12 +16,12 @@ class Application {
  public:
   explicit Application(const std::filesystem::path& project);
 
-  // Adds version 1.0 for all platforms.
+  // Adds version 1.0 for all platforms: a script that starts the host's own fragtrain.
   void add_script() const;
-  // Packs this machine's fragtrain. If there is none to pack, tells a note, and adds version 1.0
-  // unless the project has a version.
+  // Packs the installed fragtrain and adds it as a version. If it cannot be packed, logs a note,
+  // and calls add_script() unless the project already has a version.
   void add_own() const;
-  // Adds the platforms in a folder of pack_application(). Errc::bad_input if it has none.
+  // Adds each platform that pack_application() wrote to `folder`. Errc::bad_input if there is none.
   void add_packed(const std::filesystem::path& folder) const;
 
   // A line for each platform with a version: what its hosts get, and what they need.

@@ -14,7 +14,7 @@ namespace frag::bridge {
 // Errc::not_found if a library belongs neither to a package nor to GCC.
 std::string notices_of(const Libraries& libraries);
 
-// The libraries that python/wheel/licenses.csv does not list.
+// The names of those `libraries` whose licence is not listed in python/wheel/licenses.csv.
 std::vector<std::string> with_unknown_license(const Libraries& libraries);
 
 }  // namespace frag::bridge

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The kinds of hosts that can do tasks.
+// The BOINC platforms whose hosts can run tasks.
 #pragma once
 
 namespace frag::bridge {
 
 struct Platform {
-  const char* name;    // in BOINC; it begins with the processor's
-  const char* loader;  // of programs, which is a part of glibc
+  const char* name;    // BOINC's name for it, which begins with the processor architecture
+  const char* loader;  // the path of glibc's dynamic loader
 };
 
 inline constexpr Platform kPlatforms[] = {

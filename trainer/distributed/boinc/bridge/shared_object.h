@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A program or library in memory, in the ELF format of this machine (64 bits, little-endian).
+// Reads and edits the dependencies of an ELF program or library (64 bits, little-endian) in memory.
 #pragma once
 
 #include <cstddef>
@@ -22,18 +22,18 @@ class SharedObject {
 
   const std::string& bytes() const { return bytes_; }
 
-  // The part that the loader reads: without symbols for debuggers, and without a table of sections.
+  // The file stripped to what the loader reads: without debug symbols and the table of sections.
   std::string loaded_bytes() const;
 
-  // The libraries that are loaded with it, by names such as "libz.so.1".
+  // The libraries that the file depends on directly (DT_NEEDED), by names such as "libz.so.1".
   std::vector<std::string> needed() const;
 
-  // Lets it load without the chosen libraries; their functions then have the address 0 (see
-  // absent_library.h). Only the tables for the loader change, and only if it needs such a library.
+  // Removes the dependencies on the `chosen` libraries, whose functions then have the address 0
+  // (see absent_library.h). Changes only the loader's tables, and nothing if none is needed.
   void stop_needing(const Choice& chosen);
 
  private:
-  // Where a section and its header are; its size is 0 if the file lacks it.
+  // The file offsets of a section and its header; `size` is 0 if the file lacks the section.
   struct Table {
     std::uint64_t header = 0, offset = 0, size = 0;
   };

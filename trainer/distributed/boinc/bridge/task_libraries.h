@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which of this machine's libraries a task needs.
+// Finds the installed shared libraries that a packed BOINC application must carry.
 #pragma once
 
 #include <filesystem>
@@ -9,14 +9,14 @@
 
 namespace frag::bridge {
 
-// Files by the paths under which they are looked for, relative to one folder of libraries.
+// Maps a library's path within the application's folder of libraries to its installed file.
 using Libraries = std::map<std::string, std::filesystem::path>;
 
-// True for a library, such as "libavcodec.so.59", that others load but no task calls.
+// Whether packing omits `library`, such as "libavcodec.so.59", which others load but no task calls.
 bool is_left_out(const std::string& library);
 
-// The libraries that `loader` gives to `program`, and libvips' module for whole slides with its
-// libraries; without those that are left out, or needed only by them.
+// `loader`, the libraries that it loads for `program`, and libvips' OpenSlide module with its
+// libraries. Omits those for which is_left_out() holds, and those that only they need.
 Libraries libraries_of_tasks(const std::filesystem::path& loader,
                              const std::filesystem::path& program);
 
