@@ -10,14 +10,14 @@
 
 namespace frag::trainer {
 
-// `weights` is a safetensors file. Returns the job's number; if other jobs run, it waits for its
-// turn in the queue. Errors as AggregatorLink.
+// Submits `job`, uploads its first `weights` (a safetensors file), and returns the job's number. If
+// another job runs, this one is queued. Errors as AggregatorLink.
 std::int64_t start_job(AggregatorLink& link, const rounds::JobSpec& job,
                        const std::string& weights);
-// Its second step, after AggregatorLink::submit().
+// Uploads the first weights (`file`, as bytes) of a submitted job, and retries during outages.
 void send_first_weights(AggregatorLink& link, std::int64_t job, const std::string& file);
 
-// The workers in an answer of AggregatorLink::grid() that would train a new job; at least one.
+// How many workers would train a new job, by an answer of AggregatorLink::grid(); at least 1.
 std::int64_t trainers_in(const Json& grid);
 
 }  // namespace frag::trainer

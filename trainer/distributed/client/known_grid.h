@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What an invitation tells a process about the servers of a grid.
+// Registers the certificates and tokens of a grid's invitation with this process's HTTP clients.
 #pragma once
 
 #include "libfrag/http/client/known_servers.h"

@@ -20,51 +20,50 @@
 
 namespace frag::trainer {
 
-// A file that arrives in any order.
+// A download in progress, whose byte ranges may arrive in any order.
 struct ArrivingFile {
   std::string bytes;  // has the size of the whole file
   std::vector<http::ByteRange> missing;
   std::string tag = {};  // its ETag, once a part has arrived
 };
 
-struct LeavingFile {
+struct LeavingFile {  // a file to upload
   std::uint64_t size = 0;
-  http::ReadAt read;                              // any thread
-  std::function<void(std::uint64_t)> count = {};  // gets its bytes as the server takes them
+  http::ReadAt read;  // returns a range of the file; any thread may call it
+  std::function<void(std::uint64_t)> count = {};  // gets each count of bytes that the server took
 };
 
-// `bytes` must outlive it.
+// Wraps `bytes` as a file to upload. `bytes` must outlive the result.
 LeavingFile leaving(const std::string& bytes);
 
 class Lanes {
  public:
   explicit Lanes(http::ClientOptions options);
 
-  // For all other requests.
+  // The first connection, which also serves ordinary requests.
   http::Client& first() { return clients_.front(); }
 
-  // There is one until this is called. With more, the server must take uploads in pieces.
+  // Sets the number of connections (default: 1). With more, the server must take uploads in pieces.
   void allow(int connections);
   std::size_t allowed() const { return allowed_; }
 
   void set_bearer_token(const std::string& token);
-  // Several threads may call it at once.
+  // Sets the test that cancels requests. Several threads may call `cancelled` at once.
   void set_cancelled(const std::function<bool()>& cancelled);
 
-  // Calls `use` with each number below `count` and a connection of its own, all at once. Throws the
-  // first exception when all have ended.
+  // Calls use(i, connection) for each i below `count` in parallel, each with its own connection.
+  // Waits for all, and then rethrows the exception of the lowest i, if any.
   void on_each(std::size_t count, const std::function<void(std::size_t, http::Client&)>& use);
 
-  // A file of which the first bytes have arrived, as many as were wanted if it has that many.
-  // Errc::bad_input if it has more than `most`. Statuses are thrown as by Answer::expect_ok().
+  // Starts a download by fetching up to `wanted` bytes; fill() gets the rest. Errc::bad_input if
+  // the file has over `most` bytes. HTTP errors as Answer::expect_ok(), with `what` in messages.
   ArrivingFile begin(const std::string& url, std::uint64_t wanted, std::uint64_t most,
                      const std::string& what);
-  // Fetches what is missing. What has arrived stays in `file` even if this throws.
+  // Downloads the ranges file.missing in parallel. What has arrived stays in `file` if this throws.
   void fill(const std::string& url, ArrivingFile& file, const std::string& what);
 
-  // Sends the file with PUT, and returns the answer about all of it, or the first refusal. With
-  // `resumes`, it first asks with HEAD for the Upload-Offset. Errc::unavailable if the server has
-  // lost a part.
+  // Uploads `file` with PUT, and returns the final answer or a refusal. With `resumes`, first asks
+  // with HEAD for the Upload-Offset. Errc::unavailable if the server has lost a piece.
   http::Answer put(const std::string& url, const LeavingFile& file, bool resumes);
 
  private:

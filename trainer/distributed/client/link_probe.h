@@ -10,9 +10,9 @@
 
 namespace frag::trainer {
 
-// Moves 1.5 MiB with the token of a worker that has joined, and takes 20 seconds at most. A
-// transfer that runs out of time counts as very slow. nullopt if one fails, which says nothing
-// about the link. Throws only Errc::interrupted.
+// Measures bandwidth and round-trip time by moving 1.5 MiB, within 20 s. `token` is a joined
+// worker's. A transfer that times out counts as very slow. nullopt if a transfer fails, which says
+// nothing about the link. Throws only Errc::interrupted.
 std::optional<rounds::Link> probe_link(const std::string& aggregator, const std::string& token);
 
 }  // namespace frag::trainer

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Asks the sites of one job for totals, and tells what it waits for. It outlasts
-// outages, and a question that was asked before gets the same total. One thread.
+// The lead's client in a federated job: asks the sites for sums, and logs what it waits for. It
+// retries during outages, and a repeated question gets the same total. One thread.
 #pragma once
 
 #include <string>
@@ -14,23 +14,23 @@ namespace frag::trainer {
 
 struct Total {
   std::vector<std::int64_t> numbers;
-  Json notes;  // by the sites that count
+  Json notes;  // the unmasked note of each site that is in the total, by its name
 };
 
 class Asker {
  public:
-  // Submits the job. Errc::refused if another one has not ended, unless this one `replaces` it.
+  // Submits `job`. Errc::refused if another job has not ended, unless `replaces` is set.
   Asker(SitesLink& link, const sums::Job& job, bool replaces);
 
-  // Sends `files`, whose digests go into the question. Errc::refused, with the names of the sites,
-  // if the sum gets no total.
+  // Uploads `files`, asks `question` with their digests, and waits for the total of the sites'
+  // answers. Errc::refused, with the names of the sites, if the sum gets no total.
   Total ask(sums::Question question, const std::vector<std::string_view>& files);
 
   Json status();
-  void end(std::string_view model, const std::string& text);
+  void end(std::string_view model, const std::string& text);  // publishes the job's result
 
  private:
-  // The status of the sum once it is over.
+  // Waits until the sum with the id `sum` is done or refused, and returns its status.
   Json await(const std::string& sum);
 
   SitesLink& link_;

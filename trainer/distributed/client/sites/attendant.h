@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Takes part in the sums of one job for a site, and tells so as events. A site computes
+// A site's client in a federated job: answers each sum, and logs its progress. A site computes
 // before it answers anything, so a slow one misses the first stage and sends nothing. One thread.
 #pragma once
 
@@ -22,17 +22,17 @@ struct Contribution {
   sums::Input input;
 };
 
-// May throw sums::Refusal.
+// Computes a site's answer to a question. May throw sums::Refusal.
 using Contribute = std::function<Contribution(const sums::Question&)>;
 
-// For outages of the aggregator: sites and leads run unattended.
+// A policy that retries for up to 7 days of outage, because sites and leads run unattended.
 RetryPolicy patient_with(const SitesLink& link);
 
-// Waits until there is a job for this site that has a sum or an outcome, and is not `earlier`.
+// Waits for a job that names this site, has a sum or an outcome, and has not the id `earlier`.
 sums::Turn await_job(SitesLink& link, const std::string& earlier);
 
-// Tells the aggregator that this site gives up because of `error`, if it can. Only the told() of a
-// sums::Refusal leaves, since other messages may name images.
+// Tries to tell the aggregator that this site gives up because of `error`. Only the told() of a
+// sums::Refusal is sent as the reason, since other messages may name images.
 void decline(SitesLink& link, const Error& error);
 
 class Attendant {
@@ -40,10 +40,10 @@ class Attendant {
   // `link` and `participant` must outlive it.
   Attendant(SitesLink& link, sums::Participant& participant, sums::Job job, Contribute contribute);
 
-  // Until the job ends. Errc::refused if another job replaces it.
+  // Answers sums until the job ends, and returns its outcome. Errc::partial if another replaces it.
   sums::Outcome run();
 
-  // Does the one thing that the call asks for. False if there is nothing to do until it changes.
+  // Does the next step that `call` asks for. False if there is nothing to do until `call` changes.
   bool act(const sums::Call& call);
 
  private:
@@ -56,11 +56,11 @@ class Attendant {
   sums::Participant& participant_;
   const sums::Job job_;
   const Contribute contribute_;
-  sums::Question computed_;  // what `contribution_` is for
+  sums::Question computed_;  // the question that `contribution_` answers
   Contribution contribution_;
-  std::optional<sums::Call> unanswered_;  // it has begun to compute for this, but sent no part
-  std::string refused_;                   // the last refused sum that it has mentioned
-  std::size_t fingerprints_ = 0;          // that it has printed
+  std::optional<sums::Call> unanswered_;  // the call being computed, until its part is sent
+  std::string refused_;                   // the last refused sum that was logged
+  std::size_t fingerprints_ = 0;          // how many key fingerprints were logged
 };
 
 }  // namespace frag::trainer

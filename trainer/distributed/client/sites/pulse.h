@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tells the aggregator that a site is still there, also while it computes and asks nothing.
+// A site's heartbeat: tells the aggregator that the site is alive, also while it only computes.
 #pragma once
 
 #include <thread>
@@ -9,7 +9,7 @@
 
 namespace frag::trainer {
 
-// Until the thread is stopped. It ignores all errors: the site's own requests show them.
+// Starts a thread that sends a heartbeat every 10 s. It ignores errors: other requests show them.
 std::jthread start_pulse(const http::Invitation& invitation);
 
 }  // namespace frag::trainer

@@ -25,25 +25,26 @@ class SitesLink {
   const std::string& address() const { return address_; }
 
   Json status();
-  // Resumes after Errc::unavailable.
+  // Downloads and verifies the file with `digest`. After Errc::unavailable, the next call resumes.
   std::string file(const std::string& digest);
 
   // --- For a site.
 
-  // If `seen` is the tag that the last call has left in it, waits some seconds for a change.
+  // The job and what it wants of this site. Stores a tag in `seen`; given that tag, it long-polls.
   sums::Turn turn(std::string& seen);
-  // `what` is a stage, "late" or "decline". Both return false if the sum has continued.
+  // Posts this site's answer; `what` is a stage, "late" or "decline". False if `sum` has moved on.
   bool answer(const std::string& sum, const std::string& what, const Json& body);
+  // Uploads this site's numbers for `sum`. False if the sum has moved on without them.
   bool send_part(const std::string& sum, std::string_view part);
-  void pulse();
+  void pulse();  // sends a heartbeat
 
   // --- For the lead; as in libfrag/secure_aggregation/board.h.
 
   void submit(const sums::Job& job, bool replaces);
-  // Returns its digest.
+  // Uploads a file unless the aggregator has it already, and returns its digest.
   std::string send_file(std::string_view bytes);
-  std::string ask(const std::string& job, const sums::Question& question);
-  // The status of a sum; waits as turn().
+  std::string ask(const std::string& job, const sums::Question& question);  // returns the sum's id
+  // The status of a sum. Stores a tag in `seen`; given that tag, waits some seconds for a change.
   Json sum(const std::string& sum, std::string& seen);
   std::string total(const std::string& sum, const std::string& digest);
   void end(const std::string& job, const sums::Outcome& outcome);

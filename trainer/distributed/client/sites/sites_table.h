@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The status of a job of sites on a terminal. Pure functions of SitesLink::status().
+// Formats the status of a federated job, from SitesLink::status(), for a terminal. Pure functions.
 #pragma once
 
 #include <string>
@@ -10,13 +10,13 @@
 
 namespace frag::trainer {
 
-// What needs attention: refusals, and sites that are left out.
+// A line per problem: aggregator trouble, a refused sum, a site that declines or is gone, warnings.
 std::vector<std::string> problems_of_sites(const Json& status);
 
-// A table of the sites, and the sums that each has missed.
+// A table of the sums and bytes that each site has contributed, followed by what each has missed.
 std::string format_attendance(const Json& status);
 
-// All of the above, and what the job waits for.
+// The whole status text: the job's state and quorum, the table of the sites, and the problems.
 std::string format_sites(const Json& status);
 
 }  // namespace frag::trainer
