@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The batches that a user's own code takes in one task or evaluation.
-//
-// One thread at a time.
+// The batches that a user's own code reads in one task or evaluation. One thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -19,21 +17,21 @@ class OwnBatches {
  public:
   virtual ~OwnBatches() = default;
 
-  // Batches of one pass.
+  // The number of batches in one pass over the data.
   virtual std::int64_t size() const = 0;
-  // Begins a pass.
+  // Starts a new pass over the data.
   virtual void begin() = 0;
-  // Valid until the next call; nullptr after the last of a pass. Throws only Error.
+  // The next batch, valid until the next call; nullptr at the end of a pass. Throws only Error.
   const Batch* next();
 
-  // Of all passes so far.
+  // The numbers of batches, images and distinct fragments that next() has returned in all passes.
   std::int64_t steps() const { return steps_; }
   std::int64_t images() const { return images_; }
   std::int64_t distinct_fragments() const { return std::ssize(ids_); }
 
-  // The user's code may catch or wrap an error of next(). These throw its cause again: always, or
-  // only if that was the end of the lease.
+  // Rethrows the cause of a failed next(), if any, since the user's code may have caught its error.
   void rethrow_failure() const;
+  // Rethrows GivenUp if next() has failed because the lease had ended.
   void rethrow_given_up() const;
 
  protected:
@@ -46,11 +44,11 @@ class OwnBatches {
   bool given_up_ = false;
 };
 
-// The first pass has the batches that `fragtrain worker` would train on, of all local epochs. Each
-// further one has another order and augmentation. The arguments must outlive the result.
+// A task's training batches. The first pass has those of `fragtrain worker`, for all local epochs;
+// each later pass has another order and augmentation. The arguments must outlive the result.
 std::unique_ptr<OwnBatches> batches_of_task(const TaskInput& input, const AfterStep& after_step);
 
-// Every fragment once, without augmentation. `set` must outlive the result.
+// Batches with each fragment of `set` once, without augmentation. `set` must outlive the result.
 std::unique_ptr<OwnBatches> batches_of_set(const FragmentSet& set, const ModelCard& card);
 
 }  // namespace frag::trainer

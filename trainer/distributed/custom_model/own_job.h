@@ -12,10 +12,10 @@
 
 namespace frag::trainer {
 
-// What the model takes. Zero and empty: as the dataset has it.
+// The input of a user's model. Zero or empty values are taken from the dataset.
 struct OwnInput {
   std::int64_t channels = 0;
-  std::vector<double> mean{}, deviation{};  // as in ModelCard
+  std::vector<double> mean{}, deviation{};  // per channel, in levels of 0 to 255
 };
 
 struct OwnJob {
@@ -24,13 +24,13 @@ struct OwnJob {
   std::vector<std::string> notes;  // for the user
 };
 
-// `keys` is an object with the keys of a job file. Throws Errc::bad_input for keys that would have
-// no effect on the user's training, and for weights that are not finite; otherwise errors as
-// JobTable and JobData.
+// Builds a job and the card of its `weights` from `keys`, an object with a job file's keys.
+// `workers` is the default for "nodes". Errc::bad_input for keys without effect on the user's
+// training, and for weights that are not finite; otherwise errors as JobTable and JobData.
 OwnJob prepare_own_job(const Json& keys, std::int64_t workers, const OwnInput& input,
                        rounds::ModelWeights weights);
 
-// Throws Errc::refused if the rule needs something of the training itself.
+// Throws Errc::refused if `rule` prescribes an optimizer or a loss term, which a user's code lacks.
 void check_rule_for_own_training(const rounds::RuleSpec& rule, const TrainSpec& local);
 
 }  // namespace frag::trainer

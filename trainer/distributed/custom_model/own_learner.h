@@ -10,7 +10,7 @@
 
 namespace frag::trainer {
 
-// Valid during one call of the user's code.
+// What the user's code gets for one training task or evaluation. Valid only during that call.
 struct OwnTask {
   const rounds::ModelWeights& weights;
   const ModelCard& card;
@@ -20,8 +20,8 @@ struct OwnTask {
 };
 
 struct OwnAnswer {
-  rounds::ModelWeights weights;  // in any order, with any kinds; none after an evaluation
-  double loss = 0;               // both 0: not reported
+  rounds::ModelWeights weights;  // tensors in any order and of any kinds; none after an evaluation
+  double loss = 0;               // if `loss` and `accuracy` are both 0, neither was reported
   double accuracy = 0;
 };
 
@@ -29,12 +29,12 @@ using OwnCode = std::function<OwnAnswer(const OwnTask&)>;
 
 class OwnLearner : public Learner {
  public:
-  // `model` has the tensors of the user's model. train() and measure() throw Errc::refused for a
-  // job with others, before they call `code`.
+  // `model` lists the tensors of the user's model. train() and measure() throw Errc::refused for a
+  // job with other tensors, before they call `code`.
   OwnLearner(rounds::TensorLayout model, OwnCode code)
       : model_(std::move(model)), code_(std::move(code)) {}
 
-  // Any job with the same tensors will do; a module is not run.
+  // Admits every job and runs no TorchScript module; train() and measure() check the tensors.
   const ModuleFile* admit(std::int64_t, const std::string&, const std::string&) override {
     return nullptr;
   }

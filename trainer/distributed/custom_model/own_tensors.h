@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Checks the tensors of a user's model. Pure functions.
+// Checks the tensors of a user's own model against those of a job. Pure functions.
 #pragma once
 
 #include <string>
@@ -9,12 +9,12 @@
 
 namespace frag::trainer {
 
-// Throws Errc::refused, which names the tensors that differ in name, shape or type of numbers.
-// `whose` names the owner of `own`.
+// Throws Errc::refused if the tensors of `own` and `job` differ in name, shape or data type. The
+// message lists differences, and calls the owner of `own` by `whose`.
 void check_same_tensors(const rounds::TensorLayout& job, const rounds::TensorLayout& own,
                         const std::string& whose);
 
-// `own` in the order and with the kinds and the card of `job`. Errors as check_same_tensors().
+// `own` with the tensor order, tensor kinds and card of `job`. Errors as check_same_tensors().
 rounds::ModelWeights in_layout(const rounds::TensorLayout& job, rounds::ModelWeights own,
                                const std::string& whose);
 
