@@ -14,20 +14,20 @@
 namespace frag::trainer {
 
 struct JobData {
-  // Finds the dataset, draws the class weights and checks the job. If `places` (a dataset folder,
-  // tars, or mirrors) is not empty, the dataset comes from there instead of the job's mirrors.
-  // Errors as open_access and check_job.
+  // Opens the dataset, draws any Dirichlet class weights, and checks the job. `places` (a folder,
+  // tars or mirrors), if given, replace the job's mirrors. Errors as open_access and check_job.
   explicit JobData(const JobSettings& settings, const std::vector<std::string>& places = {},
                    Target target = Target::item);
 
-  // Of settings that cannot learn, one line each.
+  // One-line warnings about settings that keep the job from learning, or from covering its data.
   std::vector<std::string> warnings() const;
 
-  // The training fragments that give mean and deviation. `earlier` as in warn_about_pool().
+  // Reads up to 1,000 training fragments for pixel statistics or, with `fits_head`, a last layer.
+  // `earlier` is what the first weights have seen, for warn_about_pool().
   FragmentSet statistics_sample(InputShape shape, const SeenSources& earlier = {},
                                 bool fits_head = false) const;
 
-  // Reserves every source that the job does not train on: any of them may be measured later.
+  // The card's record of the sources trained on. It reserves all others, for later evaluation.
   TrainingRecord record() const;
 
   rounds::JobSpec job;

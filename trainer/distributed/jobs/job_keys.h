@@ -12,10 +12,10 @@
 
 namespace frag::trainer {
 
-// All keys but the settings of each rule, which libfrag/rounds/rules/catalog.h has.
+// Each key of a job file with help and default, except those of libfrag/rounds/rules/catalog.h.
 std::vector<cli::FileKey> job_keys();
 
-// Why a setting of `fragtrain fit` is no key of [local], and what to use; empty for other names.
+// Why a setting of `fragtrain fit` is not allowed in [local], and what to use; empty for others.
 std::string why_not_local(std::string_view key);
 
 }  // namespace frag::trainer

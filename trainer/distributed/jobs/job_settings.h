@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The keys of a job as a user gives them, in a file (job_file.h) or in Python. job_keys.h lists
-// them. It knows no models, and so needs no LibTorch.
+// Parses the keys of a job (job_keys.h) as a user gives them, in a file (job_file.h) or in Python.
+// It knows no models, and so needs no LibTorch.
 #pragma once
 
 #include <cstdint>
@@ -17,26 +17,25 @@ namespace frag::trainer {
 struct JobSettings {
   rounds::JobSpec job;                // job.dataset is empty if the first mirror decides it
   std::optional<std::int64_t> input;  // edge of the network's input, pixels; default: the model's
-  std::optional<double> dirichlet;    // how unevenly nodes draw from the classes; not in job.sample
-  bool usual_schedule = true;         // the schedule is to be chosen by the job's length
+  std::optional<double> dirichlet;    // concentration for each node's random class shares
+  bool usual_schedule = true;         // the job's length is to decide the learning rate schedule
 };
 
-// All errors are Errc::bad_input, and begin with the name and the key's line, if it has one.
+// A job's keys as the user wrote them. Errors are Errc::bad_input, with the name and any line.
 class JobTable {
  public:
   using Lines = std::map<std::string, std::uint32_t>;
 
-  // Refuses unknown keys. `name` is also the default of the job's name.
+  // Reads `table`; refuses unknown keys. `name` begins error messages and is the default job name.
   JobTable(const TomlValue& table, std::string name);
 
   [[noreturn]] void refuse(const std::string& key, const std::string& problem) const;
 
-  // Checks the values. Defaults for missing keys: those of usual_settings.h, else JobSpec's; in
-  // [evaluation] the groups or the fold that [sample] holds out.
+  // Checks and returns the settings. Missing keys get the defaults of usual_settings.h, else of
+  // JobSpec; [evaluation] defaults to the groups or the fold that [sample] holds out.
   JobSettings settings() const;
 
-  // The keys. Before settings(), the caller sets "model", and removes "from", "pooling" and
-  // "minutes".
+  // The keys as JSON. Before settings(), set "model", and remove "from", "pooling" and "minutes".
   Json json;
 
  private:
