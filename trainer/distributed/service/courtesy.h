@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Lets a worker step aside while other programs need the processors.
+// Pauses a worker while other programs need the processors. One thread at a time.
 //
 // Idle priority is not enough for that. Linux first divides the time between terminals and between
-// services, and ranks threads only within each. So the worker looks at what the others use.
-//
-// One thread at a time.
+// services, and ranks threads only within each. So the worker measures what other programs use.
 #pragma once
 
 #include <chrono>
@@ -15,17 +13,17 @@
 
 namespace frag::trainer {
 
-// Seconds since some fixed time.
+// Wall-clock and CPU times in seconds, each counted from an arbitrary fixed start.
 struct ProcessorTimes {
   double wall = 0;
   double busy = 0;  // of all programs, summed over the processors that this process may use
   double own = 0;   // of this process
 };
 
-// The busy seconds of these processors in the text of /proc/stat.
+// The total CPU seconds (user, nice and system) of `processors` in `stat`, the text of /proc/stat.
 double busy_seconds(std::string_view stat, const std::vector<int>& processors);
 
-// What Courtesy observes and does; tests replace it.
+// The processor count, clocks and sleep function that Courtesy uses; tests replace them.
 struct Surroundings {
   int processors = 1;
   std::function<ProcessorTimes()> times;
@@ -36,15 +34,15 @@ struct Surroundings {
 
 class Courtesy {
  public:
-  // The worker computes with that many threads.
+  // `threads` is the number of threads that the worker computes with.
   explicit Courtesy(int threads, Surroundings surroundings = Surroundings::of_this_process());
 
-  // Sleeps for a moment, and says whether other programs have left too few processors for the
-  // worker's threads. They may use half a processor, or a quarter of all, as in BOINC.
+  // Sleeps for 200 ms, and returns whether other programs left too few processors for the worker's
+  // threads meanwhile. They may always use half a processor, or a quarter of all, as in BOINC.
   bool is_crowded();
 
-  // Call it between steps. If the worker has been competing with others, it sleeps until they have
-  // finished. Returns false if they have not within `patience`.
+  // Call it between steps. If the worker has been competing with other programs, sleeps until they
+  // have finished. Returns false if they are still busy after `patience`.
   bool step_aside(std::chrono::seconds patience);
 
  private:

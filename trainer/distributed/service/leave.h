@@ -11,17 +11,17 @@
 
 namespace frag::trainer {
 
-// Times of the week.
+// The times of the week at which a worker may compute (--hours).
 class Hours {
  public:
-  // Always.
+  // Includes all times.
   Hours() = default;
-  // Spans and whole days with commas between them: "18:00-07:30,sat,sun". Errc::usage.
+  // Parses time spans and whole days, as in "18:00-07:30,sat,sun". Errc::usage if malformed.
   explicit Hours(const std::string& text);
 
-  // `weekday` is 0 for Sunday.
+  // Whether the given time lies within these hours. `weekday` is 0 for Sunday.
   bool include(int weekday, int minute_of_day) const;
-  // In local time.
+  // Whether the current local time lies within these hours.
   bool include_now() const;
 
  private:
@@ -32,17 +32,17 @@ class Hours {
   std::vector<int> days_;
 };
 
-// Whether a battery of the machine itself, not of a mouse, is being drained without mains.
+// Whether the machine is off mains power and drains its battery. Those of mice etc. do not count.
 bool runs_on_battery(const std::filesystem::path& supplies = "/sys/class/power_supply");
 
-// How long the machine has been suspended since it was started, to within a second.
+// The total time that the machine has spent suspended since it booted, to within a second.
 std::chrono::seconds time_asleep();
 
 // Bytes of memory that only this process uses; 0 if the system does not say.
 std::uint64_t own_memory();
 
-// From now on, this process gets processors and disks only if no other wants them. For processors,
-// that holds only among the programs of its own terminal or service; see courtesy.h. Errc::io.
+// Gives this process idle priority for processors and disks; Errc::io if refused. For processors,
+// that counts only among the programs of its own terminal or service (see courtesy.h).
 void yield_to_others();
 
 }  // namespace frag::trainer

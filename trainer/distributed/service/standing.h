@@ -18,26 +18,26 @@ namespace frag::trainer {
 
 struct Standing {
   Hours hours = {};
-  bool on_battery = false;   // it may also compute then
-  std::uint64_t memory = 0;  // most bytes; 0: any
+  bool on_battery = false;   // whether the worker may also compute on battery
+  std::uint64_t memory = 0;  // the worker's memory limit in bytes; 0: none
   // Files with tokens. If one changes, the worker joins again.
   std::vector<std::filesystem::path> credentials = {};
-  int yielding_threads = 0;  // with idle priority, those that it computes with; else 0
-  std::function<void(const std::string&)> say = {};  // takes each line
-  // Tells the aggregator why the worker asks for no work. It is repeated every minute.
+  int yielding_threads = 0;  // compute threads that pause for other programs; 0: never pause
+  std::function<void(const std::string&)> say = {};  // logs a line
+  // Tells the aggregator why the worker asks for no work. Called every minute while it stays away.
   std::function<void(const std::string& why, bool is_failure)> excuse = [](const auto&, bool) {};
-  // Called whenever the worker has served, and before it rests. It may replace the process, which
-  // then begins with this `pause` after its next failure. `is_damaged`: LibTorch has failed.
+  // Called after each job or failure, and before the worker rests. It may restart the process,
+  // which then waits `pause` after its next failure. `is_damaged`: LibTorch has failed.
   std::function<void(bool is_damaged, std::chrono::seconds pause)> refresh = [](bool, auto) {};
-  std::optional<std::chrono::seconds> resumes = {};  // that pause, in such a new process
+  std::optional<std::chrono::seconds> resumes = {};  // after a restart by `refresh`, its `pause`
 };
 
-// Joins, and returns when the job has ended. Calls `check` at least between steps and polls, and
-// gives up its lease if that throws.
+// Joins the aggregator and works until the job ends. Must call `check` at least between steps and
+// polls, and give up its lease if `check` throws.
 using ServeJob = std::function<void(const std::function<void()>& check)>;
 
-// Serves one job after another. After a failure it says why, and tries again after 2 s, doubling up
-// to a minute. Returns on SIGINT and SIGTERM.
+// Calls `serve` for job after job, whenever `standing` allows. Logs a failure and retries after 2
+// s, doubling up to a minute. Returns on SIGINT and SIGTERM.
 void stand_by(const Standing& standing, const ServeJob& serve);
 
 }  // namespace frag::trainer
