@@ -18,13 +18,13 @@ class JobNews {
   enum class Rounds { said, unsaid };
   explicit JobNews(Rounds rounds = Rounds::said) : rounds_(rounds) {}
 
-  // A line for each round that has closed, and for each problem that keeps rounds from closing.
-  // After ten minutes without one, it repeats why the job waits.
+  // The news since the last call: a line for each closed round, and for each problem that keeps
+  // rounds from closing. After ten minutes without news, it repeats why the job waits.
   std::vector<std::string> lines(const rounds::JobStatus& status);
 
  private:
   Rounds rounds_;
-  // The newest of each that was told.
+  // What lines() has last reported, so that it reports only changes.
   std::int64_t round_ = 0;
   std::int64_t event_ = 0;
   std::int64_t ahead_ = 0;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A task of a job with a rounds::Computation.
+// The input of a worker's task in a job that computes parts (rounds::Computation), not weights.
 #pragma once
 
 #include <functional>
@@ -16,15 +16,15 @@
 
 namespace frag::trainer {
 
-// Everything that it refers to must outlive it.
+// What a worker needs to compute one part of a job. All that it refers to must outlive it.
 struct PartInput {
   const Json& common;
   const Json& part;
   const rounds::ModelWeights& weights;
-  const std::string& digest;  // of their file
+  const std::string& digest;  // of the file that `weights` came from
   std::shared_ptr<Access> access;
   const ModuleFile* module = nullptr;
-  // To be called about every second, by the calling thread. An exception from it ends the work.
+  // Call it about every second, on the thread that got this input. It throws to end the work.
   std::function<void()> check = [] {};
 };
 

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What trains and measures for a worker: one of our networks (network_learner.h), or a user's own
-// code (trainer/distributed/custom_model/). The rest of a worker needs no LibTorch.
-//
-// Belongs to one thread.
+// The interface that trains and evaluates for a worker: our networks (network_learner.h), or a
+// user's code (custom_model/). The rest of a worker needs no LibTorch. Belongs to one thread.
 #pragma once
 
 #include <cstdint>
@@ -25,18 +23,18 @@ struct TaskInput {
   const TaskPlan& plan;
   const rounds::ModelWeights& start;      // the version that the plan names
   const ModelCard& card;                  // of `start`
-  const TaskSample& sample;               // that the plan names
-  const ModuleFile* module = nullptr;     // as in Network
-  std::filesystem::path checkpoint = {};  // as in TaskCheckpoint
+  const TaskSample& sample;               // the fragments that the plan names
+  const ModuleFile* module = nullptr;     // the model's TorchScript file, if it has one
+  std::filesystem::path checkpoint = {};  // the file to resume from and save to; empty: none
   std::string start_digest = {};          // of the file of `start`
-  bool timed = true;  // else the report has no seconds, so the file's size does not depend on them
+  bool timed = true;  // false: report 0 seconds, so that the result's size is reproducible
 };
 
 struct Trained {
   rounds::ModelWeights weights;
   rounds::ResultReport report;   // loss and accuracy of the last epoch, which may be incomplete
   double images_per_second = 0;  // in the last epoch
-  KeptNumbers optimiser;         // after the training, if the plan keeps it
+  KeptNumbers optimiser;         // the optimizer's state after the training, if the plan keeps it
 };
 
 struct TaskProgress {
@@ -57,18 +55,17 @@ class Learner {
   virtual const ModuleFile* admit(std::int64_t job, const std::string& model,
                                   const std::string& module_sha256) = 0;
 
-  // Trains `weights` on the task's sample; with an elastic rule, they are not input.start. The
-  // report's `start` and `dataset` stay empty. Throws LossNotFinite if the training diverges.
+  // Trains `weights` (with an elastic rule, not input.start) on the task's sample, from the state
+  // `optimiser`. The report's `start` and `dataset` stay empty. LossNotFinite if it diverges.
   virtual Trained train(const TaskInput& input, const rounds::ModelWeights& weights,
                         const KeptNumbers& optimiser, const AfterStep& after_step) = 0;
 
-  // Called after train(). May adapt what was learned to the classes that this worker has seen
-  // (class_shares.h).
+  // Called after train(). May scale `change` by this worker's class frequencies (class_shares.h).
   virtual void weigh(rounds::ModelWeights& /*change*/, const TaskInput& /*input*/) {}
 
   // The kinds of rounds::Computation that compute() takes.
   virtual rounds::Abilities kinds() const { return {}; }
-  // Errc::bad_input if the part or its images are at fault.
+  // Computes one part of a job of this `kind`. Errc::bad_input if the part or its images are bad.
   virtual ComputedPart compute(const std::string& kind, const PartInput& /*input*/) {
     throw Error(Errc::bad_input, "this worker cannot compute " + kind);
   }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Finds the optimizer's memory (kept_optimiser.h) among kept numbers and weights. Pure functions.
+// Finds the optimizer's state (kept_optimiser.h) among kept arrays and weights. Pure functions.
 #pragma once
 
 #include <string>
@@ -12,22 +12,22 @@
 
 namespace frag::trainer {
 
-// Whether this is the name of a moving average.
+// Whether `name` names a tensor with the moving average (EMA) of a weight.
 bool is_average(const std::string& name);
 
-// Only counts of steps are integers; a float holds them exactly up to 16 million.
+// A tensor's numbers as floats. Integers are only step counts, which stay exact up to 16 million.
 std::vector<float> as_floats(const rounds::TensorNumbers& numbers);
 
-// Removes the optimizer's numbers from `kept` and returns them.
+// Removes the arrays of the optimizer's state from `kept`, and returns them.
 KeptNumbers take_optimiser(KeptNumbers& kept);
 
-// What a worker keeps of the memory: all but the moving averages.
+// The optimizer state that a worker keeps between tasks: `memory` without the moving averages.
 KeptNumbers own_part(KeptNumbers memory);
 
-// The memory in a version of the weights.
+// The tensors of optimizer state and moving averages in `weights`, as floats.
 KeptNumbers optimiser_in(const rounds::ModelWeights& weights);
 
-// Whether any of the memory travels with the weights.
+// Whether any optimizer state or moving average travels with the weights under these settings.
 bool sends_optimiser(const TrainSpec& local);
 
 }  // namespace frag::trainer

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Follows where the time and the bytes of a task go, for its heartbeats and for the operator.
+// Measures a task's time and bytes by phase, for its heartbeats and for the operator. Belongs to
+// one thread, but any may call beat().
 //
-// Images may arrive while the worker computes. So the time of a download is that in which bytes
-// arrived and the process had nothing to do. Bytes and processor time are those of the process.
-//
-// Belongs to one thread, but any may call beat().
+// Images may arrive while the worker computes. So download time is the time in which bytes arrived
+// and the process was idle. Bytes and processor time are those of the whole process.
 #pragma once
 
 #include <atomic>
@@ -18,16 +17,16 @@ namespace frag::trainer {
 
 class TaskMeter {
  public:
-  // The task begins with its download.
+  // Starts measuring, in the download phase.
   TaskMeter();
 
-  // Call it when the download has ended, and after each step of the computing.
+  // Books the time since the last call. Call it after the download, and after each computing step.
   void computed();
   void begin_upload();
-  // Call it when the upload has ended, or the task is given up.
+  // Returns the task's totals. Call it when the upload has ended, or the task is given up.
   rounds::Spent finish();
 
-  rounds::Beat beat();
+  rounds::Beat beat();  // the current phase and a progress count, for a heartbeat
 
  private:
   struct Reading {

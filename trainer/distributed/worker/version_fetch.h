@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Brings a worker's weights to the version of a lease with as few bytes as it can. In this order,
-// it tries the steps since the version that it holds, the bytes before the fixed tensors, and the
-// whole file without the public tensors that this machine has kept. The lease's digest checks each
-// way.
-//
-// Belongs to one thread.
+// Updates a worker's weights to the version of a lease with as few bytes as it can. It tries, in
+// order: the steps since the version that it holds; the bytes before the fixed tensors; the whole
+// file without the cached public tensors. The lease's digest verifies each way. One thread.
 #pragma once
 
 #include <cstdint>
@@ -19,11 +16,11 @@ namespace frag::trainer {
 
 struct WantedVersion {
   std::int64_t job = 0, version = 0;
-  bool is_first = false;  // of its job
+  bool is_first = false;  // the version is its job's first weights
   std::string digest;
   rounds::Travel travel;
-  // Whether a download goes on after its round has closed. A worker on a slow link needs that in a
-  // training: it would never arrive otherwise, although later versions cost it far less.
+  // Whether the download continues after its round has closed. In a training, a worker on a slow
+  // link would otherwise never catch up, although later versions cost it far less.
   bool outlasts_lease = false;
 };
 
@@ -32,10 +29,10 @@ class VersionFetch {
   // `link` must outlive this object.
   explicit VersionFetch(AggregatorLink& link) : link_(link) {}
 
-  // The weights, valid until the next call. It tells `heartbeat` of any trouble. Throws GivenUp if
-  // the lease is no longer wanted or the aggregator no longer keeps them; errors as check_digest().
+  // Fetches the `wanted` weights, valid until the next call, and reports trouble to `heartbeat`.
+  // Throws GivenUp if the lease is over or the version is gone; errors as check_digest().
   const rounds::ModelWeights& get(const WantedVersion& wanted, const Heartbeat& heartbeat);
-  // Of the file that those came from.
+  // The digest of the file of the weights that get() last returned.
   const std::string& digest() const { return held_.digest(); }
 
  private:
