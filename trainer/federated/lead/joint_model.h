@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The two ways from first weights to a joint model. Both continue where an earlier call has ended.
+// Trains a federated job's joint model, in one exchange or in rounds. Both resume if called again.
 #pragma once
 
 #include <filesystem>
@@ -19,10 +19,12 @@ struct JointModel {
   std::vector<std::string> warnings = {};
 };
 
-// Two sums: features, and a test. Errc::bad_input if the sites have fewer than two classes.
+// Fits ridge heads on `encoder` (safetensors) from the sites' summed features, and has the sites
+// test them. Errc::bad_input if the sites have fewer than two classes.
 JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string& encoder);
 
-// A sum per round, and a test. Keeps the newest weights and the rule's memory in `progress`.
+// Trains from the weights `first` with one sum of changes per round, and has the sites test the
+// result. Keeps the newest weights and the rule's state in the folder `progress`.
 JointModel by_rounds(Asker& asker, const SiteTask& task, const std::string& first,
                      const std::filesystem::path& progress);
 

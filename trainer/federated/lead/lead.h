@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// `fragtrain lead`: runs a job of sites, and writes its model and report
-// (docs/operators/federated.md).
+// `fragtrain lead`: runs a federated job, and writes its model (docs/operators/federated.md).
 #pragma once
 
 #include <filesystem>
@@ -13,11 +12,11 @@ namespace frag::trainer {
 struct LeadRequest {
   std::filesystem::path job, invitation;
   std::filesystem::path model;  // the folder to write
-  bool force = false;           // replace its classifier, and any job that has not ended
+  bool force = false;           // replace a classifier in `model`, and any unfinished job
 };
 
-// Returns the content of MODEL/sites.json. After an error or a stop signal, the same request
-// without `force` continues.
+// Runs the job, writes its model and report, and returns the content of MODEL/sites.json. After an
+// error or a stop signal, the same request without `force` resumes.
 Json lead_sites(const LeadRequest& request);
 
 }  // namespace frag::trainer

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The end of a job of sites, for people and for programs. Pure functions.
+// Formats the result of a federated job as JSON, terminal text and HTML.
 #pragma once
 
 #include <optional>
@@ -16,7 +16,7 @@ namespace frag::trainer {
 struct SiteResult {
   std::string name;
   bool has_tested = false;
-  std::optional<SiteScore> score = {};  // absent also if it has too few groups to hold some out
+  std::optional<SiteScore> score = {};  // absent if the site missed the test or has too few groups
 };
 
 struct SitesResult {
@@ -27,13 +27,13 @@ struct SitesResult {
   std::vector<std::string> warnings;
 };
 
-// Each with its name, its figures, and "joint_is": the word of its comparison.
+// An array with each site's name, score and "joint_is": how the joint model compares with its own.
 Json sites_json(const SitesResult& result);
 
-// The verdict, the sites, their attendance and the warnings.
+// The result as terminal text: the verdict, each site's scores and attendance, and the warnings.
 std::string format_sites_result(const SitesResult& result);
 
-// A page that loads no other files.
+// The job's report as a self-contained HTML page.
 std::string sites_report(const SitesResult& result, const ModelCard& card,
                          const std::vector<Choice>& choices);
 

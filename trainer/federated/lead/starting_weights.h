@@ -11,14 +11,14 @@
 
 namespace frag::trainer {
 
-// A safetensors file. For one exchange it is the encoder, whose card has the views but which has no
-// heads for them. Errors as read_pretrained() and network_from().
+// The bytes of the job's first safetensors file. For one exchange it is the encoder, whose card has
+// the views, without their heads. Errors as read_pretrained() and network_from().
 std::string starting_weights(Study& study);
 
-// Sets what the task says about these weights. Errc::usage if a sum would be too long.
+// Sets the fields of `task` that depend on the first `weights`. Errc::usage for a sum over 4 GiB.
 void complete_task(SiteTask& task, const std::string& weights);
 
-// Which depths the encoder of one exchange has, and why. The study's task is complete.
+// Tells the user which layers of `encoder` give features, and why. Call it after complete_task().
 Choice choice_of_depths(const Study& study, const std::string& encoder);
 
 }  // namespace frag::trainer

@@ -12,25 +12,25 @@
 
 namespace frag::trainer {
 
-// The views of one exchange.
+// Which views of an image give the features in one exchange: the whole image, its tiles, or both.
 enum class StudyViews { automatic, both, whole, tiles };
 
 struct Study {
   std::string name;
   sums::Terms terms;
-  SiteTask task;  // the first weights complete it
+  SiteTask task;  // complete_task() adds what depends on the first weights
   std::optional<std::int64_t> input = {};
-  // For one exchange.
-  std::string from = {}, pooling = {};  // of the encoder; empty: the usual one
-  std::string depths = {};              // as named_depths() takes them; empty: as many as fit
+  // `from`, `pooling`, `depths`, `views` and `tiles` apply only to a job of one exchange.
+  std::string from = {}, pooling = {};  // the encoder and its pooling; empty: the defaults
+  std::string depths = {};              // its layers, for named_depths(); empty: as many as fit
   StudyViews views = StudyViews::automatic;
   std::int64_t tiles = 6;  // per image
-  // For rounds.
+  // The weights that a job of rounds starts from; absent: random ones.
   std::optional<Pretrained> pretrained = {};
 };
 
-// Errc::bad_input with file and line, also for what cannot work with sums. `name` is for messages.
-// `secure_by_default` holds if the file lacks the key `secure`.
+// Parses the job file `name`. Errc::bad_input, with its line, also for settings that cannot work
+// with sums. `secure_by_default` applies if the file lacks the key `secure`.
 Study parse_study(std::string_view toml, const std::string& name, bool secure_by_default = true);
 
 }  // namespace frag::trainer
