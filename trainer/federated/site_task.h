@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the sites of a job are to do: the `task` of a sums::Job, and the questions of its sums. A
-// value.
+// What the sites of a federated job must do: the `task` of a sums::Job, and its sums' questions.
 #pragma once
 
 #include <optional>
@@ -21,18 +20,18 @@ struct SiteTask {
   std::vector<std::string> classes;
   Recipe recipe;  // as recipe_of_fragments() leaves it
   Decoder decoder = kNewestDecoder;
-  // Absent: one exchange. It gives the model, the rule, `rounds`, `local` and `sample`.
+  // The model, rule, `rounds`, `local` and `sample` of a job of rounds; absent for one exchange.
   std::optional<rounds::JobSpec> in_rounds{};
-  bool trains_alone = true;  // each site also makes the model that it would have had alone
-  std::uint64_t length = 0;  // of the sum of features, or of each round
-  bool has_depths = false;   // the card of the first weights has some
-  // Only for one exchange.
+  bool trains_alone = true;  // each site also trains a model on its own data, for comparison
+  std::uint64_t length = 0;  // the number of integers in the sum of features, or of a round
+  bool has_depths = false;   // the first weights take features from intermediate layers
+  // The layout of the summed features and the options of the regression; only for one exchange.
   MomentShape moments{};
   RidgeOptions ridge{};
 };
 
 Json to_json(const SiteTask& task);
-// Throws sums::Refusal if it is from a later release, and Errc::bad_input if it is malformed.
+// Parses a task. Throws sums::Refusal if it is from another release, Errc::bad_input if malformed.
 SiteTask site_task_from_json(const Json& json);
 
 enum class SiteStep {
@@ -41,21 +40,21 @@ enum class SiteStep {
   test,      // files: the first weights; then the heads without each fold, or the last weights
 };
 
-// What a question asks for.
+// The step that a question asks the sites to compute.
 struct SiteOrder {
   SiteStep step = SiteStep::features;
   std::int64_t round = 0;              // from 1
-  std::vector<std::int64_t> counts{};  // for the test of an exchange: each class's images in all
+  std::vector<std::int64_t> counts{};  // images per class at all sites, for an exchange's test
 };
 
-// Without its files.
+// The question that asks the sites for `order`. Its `files` are empty; Asker::ask() adds them.
 sums::Question question_of(const SiteOrder& order, const SiteTask& task);
-// Errc::bad_input if the question does not belong to this task.
+// The step that `question` asks for. Errc::bad_input if it does not belong to `task`.
 SiteOrder order_of(const sums::Question& question, const SiteTask& task);
 
-// Heads of one size, as floats: of each, its weights and then its biases.
+// Serialises heads of equal size as raw floats: for each head, its weights and then its biases.
 std::string bytes_of_heads(const std::vector<LinearHead>& heads);
-// One per fold. Errc::bad_input unless they have this shape and are finite.
+// Parses bytes_of_heads(), a head per fold. Errc::bad_input unless they fit `shape` and are finite.
 std::vector<LinearHead> heads_from_bytes(std::string_view bytes, const MomentShape& shape);
 
 }  // namespace frag::trainer

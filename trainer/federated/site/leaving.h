@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What leaves a site in a job, for its operator. Pure functions.
+// Tells a site's operator which data leaves the site in a federated job. Pure functions.
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@
 
 namespace frag::trainer {
 
-// {"job", "secure", "sites", "classes": [{"name", "images", "groups", "withheld"}], "leaves":
-// [{"what", "bytes", "times", "masked"}], "warnings"}
+// Lists what this site sends in `job`: {"job", "secure", "sites", "classes": [{"name", "images",
+// "groups", "withheld"}], "leaves": [{"what", "bytes", "times", "masked"}], "warnings"}.
 Json what_leaves(const sums::Job& job, const SiteTask& task, const SiteData& data);
 
 std::string format_leaving(const Json& leaving);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A site's images as its job sees them: cut by the job's recipe, numbered by the job's classes, and
-// in folds that keep the site's floor. Immutable.
+// in folds that each have the site's least number of groups (its floor). Immutable.
 #pragma once
 
 #include <filesystem>
@@ -19,46 +19,46 @@ namespace frag::trainer {
 // What the operator of a site decides.
 struct SiteChoices {
   std::string name;
-  // A folder of images or a dataset. Its keys are only those of labels and groups.
+  // The site's folder of images or its dataset. The only recipe keys are for labels and groups.
   DataRequest data;
   std::size_t floor = 5;                   // the least number of groups in a count or a sum
-  std::vector<std::string> withheld = {};  // classes
+  std::vector<std::string> withheld = {};  // the names of classes that must take no part
 };
 
 // One of the site's own classes.
 struct SiteClass {
   std::string name;
-  std::uint32_t label = kWithheld;  // in the job; kWithheld if it takes no part
+  std::uint32_t label = kWithheld;  // its class number in the job; kWithheld if it takes no part
   std::size_t images = 0, groups = 0;
   std::size_t folds = 0;
-  bool by_choice = false;  // it is withheld by name, not by the floor
+  bool by_choice = false;  // the operator withholds it by name; the floor is not the cause
 };
 
-// In rounds, the groups of this fold are held out.
+// The fold whose groups a site holds out for testing in a job of rounds.
 inline constexpr std::uint32_t kHeldOutFold = 1;
 
 class SiteData {
  public:
-  // Cuts images into `work`. Throws sums::Refusal if a dataset has another recipe, if a class is
-  // not the job's, or if all are withheld; other errors as prepare_data().
+  // Opens the site's dataset, or cuts its images into `work`. Throws sums::Refusal for another
+  // recipe, a class that the job lacks, or if all are withheld; other errors as prepare_data().
   SiteData(const SiteChoices& choices, const SiteTask& task, const std::filesystem::path& work);
 
   const SiteChoices& choices() const { return choices_; }
   const PreparedData& prepared() const { return prepared_; }
   const std::vector<SiteClass>& classes() const { return classes_; }
-  // A flag for each of the job's classes.
+  // For each of the job's classes, whether this site contributes images of it.
   std::vector<bool> own_classes() const;
 
-  // Per source. Both are kWithheld for an image that takes no part.
+  // Each source's label and group, and its fold. Label and fold are kWithheld if it takes no part.
   const std::vector<GroupedImage>& images() const { return images_; }
   const std::vector<std::uint32_t>& folds() const { return folds_; }
-  // That a class needs to take part.
+  // The least number of groups that a class needs to take part.
   std::size_t least_groups() const;
-  // Equal if the same images are in the same folds.
+  // A digest of the dataset and its folds, which shows whether either has changed during a job.
   std::string identity() const;
 
-  // The images that take part, with the job's class numbers. Those of kHeldOutFold are the split
-  // "test", and the others "train".
+  // Opens the images that take part, with the job's class numbers. The split "test" has the images
+  // of kHeldOutFold, and "train" has all others.
   std::shared_ptr<Access> open() const;
 
  private:

@@ -13,25 +13,26 @@
 
 namespace frag::trainer {
 
-// The content of one of a question's files, by its digest.
+// Downloads one of a question's files by its digest, and returns its bytes.
 using FetchFile = std::function<std::string(const std::string& digest)>;
 
-// Everything must outlive the work.
+// What a SiteWork needs of its site. `task` and `data` must outlive the SiteWork.
 struct SiteScene {
   const SiteTask& task;
   const SiteData& data;
   FetchFile fetch;
-  std::string features;  // the folder that keeps them; empty: the usual one
+  std::string features;  // the folder of cached features; empty: the default
 };
 
 class SiteWork {
  public:
   virtual ~SiteWork() = default;
 
-  // The integers of the step `features` or `round`. It may add to `note`.
+  // This site's summand: moments of features, or a round's change. `weights` is a file's digest.
+  // May add figures to `note`, which is sent unmasked.
   virtual std::vector<std::int64_t> learn(const SiteOrder& order, const std::string& weights,
                                           Json& note) = 0;
-  // Of the step `test`, with its two files.
+  // Tests the models on held-out groups. `first` and `last`: the digests of SiteStep::test's files.
   virtual SiteTest test(const SiteOrder& order, const std::string& first,
                         const std::string& last) = 0;
 };
