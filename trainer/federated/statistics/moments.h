@@ -15,7 +15,7 @@
 
 namespace frag::trainer {
 
-// A feature is rounded to a multiple of 1 / this.
+// The fixed-point scale: a feature is multiplied by this number and rounded to an integer.
 inline constexpr double kFeatureUnit = 4096;
 
 struct MomentShape {
@@ -24,7 +24,7 @@ struct MomentShape {
   std::vector<std::size_t> depth_widths{};  // they add up to `width`; empty without depths
 
   std::size_t features() const { return scales * width; }
-  // How many features each triangle of products covers, in their order.
+  // The sizes, in order, of the blocks of features within which all pairwise products are summed.
   std::vector<std::size_t> triangles() const;
   std::size_t per_fold() const;
   std::size_t length() const { return folds * per_fold(); }
@@ -33,25 +33,25 @@ struct MomentShape {
 class Moments {
  public:
   explicit Moments(const MomentShape& shape) : shape_(shape), numbers_(shape.length()) {}
-  // Errc::bad_input unless the numbers fit the shape and counts are not negative.
+  // Wraps a total of moments. Errc::bad_input if it does not fit `shape` or has a negative count.
   Moments(MomentShape shape, std::vector<std::int64_t> numbers);
 
-  // Adds an image: its mean features of each scale, one scale after the other. Errc::bad_input if a
-  // total of such moments could overflow.
+  // Adds one image, whose `features` are the means of each scale, concatenated. Errc::bad_input if
+  // the arguments do not fit the shape, or if a total over sites could overflow.
   void add(std::span<const float> features, std::uint32_t label, std::uint32_t fold);
 
   const MomentShape& shape() const { return shape_; }
   std::span<const std::int64_t> of_fold(std::uint32_t fold) const {
     return std::span(numbers_).subspan(fold * shape_.per_fold(), shape_.per_fold());
   }
-  // Of each class, in all folds.
+  // The number of images of each class, summed over all folds.
   std::vector<std::int64_t> counts() const;
   std::vector<std::int64_t> numbers() && { return std::move(numbers_); }
 
  private:
   MomentShape shape_;
   std::vector<std::int64_t> numbers_;
-  double bound_ = 0;  // of all that add() has summed
+  double bound_ = 0;  // an upper bound on every sum that add() has made, to detect overflow
 };
 
 }  // namespace frag::trainer

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A change of weights as integers that can be added. Pure functions.
+// Encodes a change of weights as fixed-point integers that add up over sites. Pure functions.
 //
 // The tensors come in the order of the starting weights: parameters as start - now, the others as
 // now - start, each times the site's weight and 2^28. The last integer is that weight. So nothing
@@ -17,13 +17,14 @@ namespace frag::trainer {
 
 std::size_t change_length(const rounds::TensorLayout& start);
 
-// `change` as rounds::change_from() makes it. Throws sums::Refusal if a number is not finite or too
-// large, which means that the training has diverged.
+// Encodes `change`, from rounds::change_from(), times `weight` as integers to be summed. Throws
+// sums::Refusal if a number is not finite or too large, which means that the training has diverged.
 std::vector<std::int64_t> integers_of_change(const rounds::ModelWeights& start,
                                              const rounds::ModelWeights& change,
                                              std::int64_t weight);
 
-// The weighted mean of a total, in the same form. Errc::bad_input if it has no weight.
+// Decodes a `total` of integers_of_change() into the weighted mean change, in the form of
+// rounds::change_from(). Errc::bad_input if the total does not fit `start` or has no weight.
 rounds::ModelWeights mean_change(rounds::ModelWeights start, std::span<const std::int64_t> total);
 
 }  // namespace frag::trainer
