@@ -11,13 +11,13 @@
 
 namespace frag::trainer {
 
-// "vit from NAME at 98 px, adapters of rank 8, adamw at 0.0005, augmented by turns". `from` may be
-// empty.
+// Summarises a training, as in "vit from NAME at 98 px, adapters of rank 8, adamw at 0.0005,
+// augmented by turns". `from` names the first weights, and may be empty.
 std::string describe_training(const ModelCard& card, const std::string& from,
                               const TrainSpec& spec);
 
-// What this process takes to learn from one fragment. It times a few steps of a copy of the network
-// in that safetensors file, because a table of costs knows neither this processor nor a GPU.
+// The seconds that this process takes to train on one fragment. Times a few steps of the network in
+// `weights` (safetensors), because a table of costs knows neither this processor nor a GPU.
 double seconds_of_fragment(const std::string& weights, TrainSettings settings,
                            const ModuleFile* module);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A search for accuracy and low cost together. Parents are chosen by fronts, as in NSGA-II (Deb et
-// al. 2002), and poor runs end by the median stopping rule (Golovin et al. 2017).
+// An evolutionary search for accuracy and low cost. Parents are chosen by Pareto fronts, as in
+// NSGA-II (Deb et al. 2002), and poor runs end by the median stopping rule (Golovin et al. 2017).
 //
 // Each generation follows from the file and the results so far, so any process can repeat it.
 #pragma once
@@ -18,19 +18,19 @@ namespace frag::trainer {
 
 class Evolution {
  public:
-  // `file` evolves, and must outlive this. A whole run has that many epochs.
+  // `file` must ask for an evolution, and outlive this object. A full run has `epochs` epochs.
   Evolution(const SweepFile& file, std::int64_t epochs, Watch watch);
 
-  // The next generation, whose settings are all new; the first is that of a random search. Empty
-  // once a whole run would exceed the epochs of file.random->runs whole ones.
+  // The untried settings of the next generation; the first generation is drawn at random. Empty
+  // once the budget, the epochs of file.random->runs full runs, has no room for another full run.
   std::vector<SweptSettings> next();
-  // FitConfig::hurdles for a run with that cost. It competes only with runs that cost no more.
+  // FitConfig::hurdles for a run that costs `operations`: median scores of runs that cost no more.
   std::vector<std::optional<double>> hurdles(std::int64_t operations) const;
-  // One row for each of that generation, in order. One without a record was not trained.
+  // Records the results of the last next(), one row each, in order. No record means "not trained".
   void tell(const std::vector<SweepRow>& rows);
 
  private:
-  using Genes = std::vector<std::uint64_t>;  // per swept key, a word for choose()
+  using Genes = std::vector<std::uint64_t>;  // per swept key, 64 bits from which choose() picks
 
   SweptSettings settings_of(const Genes& genes) const;
   std::vector<std::size_t> fittest() const;
@@ -44,7 +44,7 @@ class Evolution {
   std::uint64_t drawn_ = 0;
   std::set<std::string> tried_;
   std::vector<Genes> genes_;
-  std::vector<SweepRow> rows_;  // of the first genes
+  std::vector<SweepRow> rows_;  // the results so far; rows_[i] belongs to genes_[i]
 };
 
 }  // namespace frag::trainer

@@ -9,14 +9,14 @@
 
 namespace frag::trainer {
 
-// The settled run with these settings. Throws Errc::usage if they contradict each other.
+// Builds a sweep's run from swept settings. Throws Errc::usage if they contradict each other.
 using SettleRun = std::function<SweepRun(const SweptSettings&)>;
 
-// Adds only the runs that the results so far determine.
+// Whether evolve() trains its runs, or only lists those that the results so far determine.
 enum class Evolving { train, list };
 
-// `sweep` has no runs yet. Waits for those that other processes train. Errors as Sweep::train(),
-// and as `settle` in the first generation.
+// Adds generation after generation to the empty `sweep`, and trains it or waits for other processes
+// to do so. Errors as Sweep::train(), and as `settle` in the first generation.
 void evolve(const SweepFile& file, const SettleRun& settle, Access& access, Sweep& sweep,
             Evolving how);
 
