@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Decides which results of a job's parts its owner takes. It makes no requests. One thread at a
+// Decides which results of a job's parts the owner accepts. Makes no requests. One thread at a
 // time.
 #pragma once
 
@@ -15,34 +15,34 @@
 
 namespace frag::trainer {
 
-// What an owner does with results. Errc::bad_input from either function is noted, like a part that
-// a worker could not compute; the caller must compute what is missing in the end.
+// The owner's callbacks for results. Errc::bad_input from either is only logged, like a part that a
+// worker could not compute; the caller must compute what is missing in the end.
 struct PartTaker {
   std::function<void(const ComputedPart&)> take;
-  // Why the result is wrong; empty if it is not. With a check, parts are taken only at the end,
-  // and none from a worker of which one was wrong.
+  // Returns why a result is wrong, or "" if it is right. If this is set, parts are taken only at
+  // the job's end, and none from a worker that has sent a wrong one.
   std::function<std::string(const ComputedPart&)> check = {};
-  std::string precision = {};  // for workers; with a check, parts in another are wrong. Empty: any
+  std::string precision = {};  // expected of workers; with `check`, another is wrong. Empty: any
 };
 
 // What one command has found out about workers, over all its jobs.
 struct WorkerFindings {
-  std::map<std::string, std::string> wrong;  // the reasons, by name
+  std::map<std::string, std::string> wrong;  // by worker name, why its result was wrong
   std::set<std::string> of_other_precision;
 };
 
 class Deliveries {
  public:
-  // The references must outlive it.
+  // `taker` and `findings` must outlive this object.
   Deliveries(std::int64_t job, const PartTaker& taker, WorkerFindings& findings)
       : job_(job), taker_(taker), findings_(findings) {}
 
-  // `file` is not read if its worker is known to be wrong.
+  // Checks a part's result `file`, and takes or holds it. Drops it unread if its worker was wrong.
   void add(const DonePart& done, std::string file);
   // The numbers of the parts that finish() would take now.
   std::vector<std::int64_t> held() const;
-  // Takes the parts that have waited for the end. Returns the number of those that are wrong or
-  // come from a worker with wrong ones.
+  // Passes the held parts to the taker. Returns how many parts of the job were dropped, because
+  // they were wrong or came from a worker that has sent a wrong one.
   std::size_t finish();
 
  private:
@@ -51,7 +51,7 @@ class Deliveries {
     ComputedPart part;
   };
 
-  // Notes Errc::bad_input from `work`.
+  // Runs `work`, and logs Errc::bad_input as a failure of the part instead of throwing it.
   void attempt(const DonePart& done, const std::function<void()>& work) const;
   void note_precision(const DonePart& done, const std::string& stated);
   void judge(const DonePart& done, ComputedPart part);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Features as parts of a job, for its owner and its workers. They end up among the kept features,
-// where the owner's command finds them as if it had computed them before. The owner computes one
-// row of each part again, and takes nothing from a worker whose row differs.
+// Computes features on a grid: the owner's and the workers' side. Results go into the feature
+// cache, where the owner's command finds them as if it had computed them before. The owner
+// recomputes one row of each part, and takes nothing from a worker whose row differs.
 #pragma once
 
 #include <string>
@@ -15,11 +15,11 @@
 
 namespace frag::trainer {
 
-// Sources and fragments are those of the original dataset. What is kept already, or is too little
-// for a job, is left to the caller. Errors as Grid; Errc::io if features cannot be kept.
+// Fills a FeatureKeeper with the help of a grid, by the original dataset's ids. Skips what is
+// cached, or too little for a job. Errors as Grid; Errc::io if features cannot be stored.
 class GridFeatures {
  public:
-  // All must outlive it; `network` is that of `keeper`.
+  // The arguments must outlive this object. `network` must be the network of `keeper`.
   GridFeatures(Grid& grid, const GridData& data, Network& network, FeatureKeeper& keeper);
 
   void compute(const std::vector<WantedViews>& views);
@@ -43,13 +43,13 @@ class GridFeatures {
   FeatureKeeper& keeper_;
   FragmentPlaces place_of_;
   FragmentRenderer renderer_;
-  std::map<std::int64_t, double> seconds_;  // of a view, by its input
+  std::map<std::int64_t, double> seconds_;  // the estimated time per view, by input edge
   GridWork work_;
   const PartTaker taker_;
   bool has_begun_ = false;
 };
 
-// `network` has the job's weights, and is packed.
+// A worker's features for one part, a row per fragment or view. `network` is the job's, and packed.
 ComputedPart compute_features(Network& network, const PartInput& input);
 
 }  // namespace frag::trainer

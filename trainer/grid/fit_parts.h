@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The runs of a sweep as parts of a job, for its owner and its workers.
+// Trains the runs of a sweep on a grid, one run per part: the owner's and the workers' side.
 #pragma once
 
 #include "trainer/fit/sweep/sweep.h"
@@ -10,11 +10,12 @@ namespace frag::trainer {
 
 inline constexpr char kFitParts[] = "fit";
 
-// As Sweep::Elsewhere; `access` reads the original of `data`. Errors as Grid; Errc::usage for a
-// TorchScript module.
+// Has workers train `runs`, stores each result in its run's folder, and calls `finished`. `access`
+// reads the original of `data`. Errors as Grid; Errc::usage for a TorchScript module.
 void train_on_grid(Grid& grid, const GridData& data, Access& access,
                    const std::vector<const SweepRun*>& runs, const Sweep::Finished& finished);
 
+// Trains one run on a worker, and returns its record and the files of its folder.
 ComputedPart compute_fit(const PartInput& input);
 
 }  // namespace frag::trainer

@@ -3,9 +3,9 @@
 // An owner's side of a grid, for commands that give work to it. Jobs have names that follow from
 // their work, so a command that was stopped finds them again.
 //
-// Every call outlasts a restart of the aggregator. Errors as AggregatorLink; Errc::refused if
-// a job was stopped. One thread at a time. While a job computes, a second thread makes all
-// requests, so that the caller's is free to check results and to compute.
+// Every call outlasts a restart of the aggregator. Errors as AggregatorLink; Errc::refused if a job
+// was stopped. One thread at a time. While a job computes, a second thread makes all requests, so
+// that the caller's thread is free to check results and to compute.
 #pragma once
 
 #include <atomic>
@@ -29,13 +29,13 @@ namespace frag::trainer {
 struct GridWork {
   std::string name;
   rounds::Computation compute;
-  double seconds_of_part = 0;  // after a few times as long, idle workers do a part again
-  // The weights that its workers get, and what their card says. Default: none that matter.
+  double seconds_of_part = 0;  // estimated; idle workers repeat a part that takes far longer
+  // The safetensors file for the workers, and its card's model and module. Empty: no weights.
   std::string weights = {};
   std::string model = "none";
   std::string module_sha256 = {};
-  Json calls = {};  // as in JobSpec
-  // For share_work(): the encoders that the weights began with, as in SeenSources.
+  Json calls = {};  // the network as a list of calls, for pip workers; may be null
+  // The published encoders that the weights began with, as in SeenSources. share_work() reads this.
   std::vector<std::string> published = {};
 };
 
@@ -44,63 +44,64 @@ struct GridOrder {
   const GridWork& work;
 };
 
-// Weights for workers, whose card does not tell which images they have learned from, and has no
-// paths, expressions or names of channels.
+// Makes `weights` fit to send to workers: removes from their card the record of the training
+// images, and all paths, expressions and channel names.
 std::string without_seen_images(std::string weights);
 
 class Grid {
  public:
-  // Errc::refused unless it is the invitation of an owner. With `workers_only`, this machine
-  // computes no parts, and so waits for the workers.
+  // Connects to the grid; Errc::refused unless `invitation` is an owner's. With `workers_only`,
+  // this machine computes no parts, and so waits for the workers.
   Grid(const std::filesystem::path& invitation, bool workers_only);
-  // Says what remains on the grid if finish() was not called.
+  // If finish() was not called, logs which job stays on the grid and how to remove it.
   ~Grid();
   Grid(const Grid&) = delete;
   Grid& operator=(const Grid&) = delete;
 
   const std::string& address() const { return invited_.address; }
   bool owner_computes() const { return owner_computes_; }
-  // Says that its work is features and training, and returns the precision of the features.
-  // Processors round 8 and 16 bits so differently that results can hardly be checked, so that is 32
-  // bits unless the user names another. Only in 32 bits do pip workers count.
+  // Declares that the work is features and training, and returns the features' precision: `wanted`,
+  // or 32 bits if that is automatic. Processors round 8 and 16 bits so differently that results can
+  // hardly be checked. Pip workers take part only in 32 bits.
   Precision expect_features(Precision wanted);
-  // Says that its work is a prediction, and whether pip workers can run that model.
+  // Declares that the work is a prediction, and whether pip workers can run its model.
   void expect_prediction(bool suits_pip_workers) { suits_pip_workers_ = suits_pip_workers; }
-  // The bytes that its owner may have there.
+  // The owner's storage quota on the aggregator, in bytes.
   std::uint64_t quota();
-  // The number of workers that can take such work. While there is none, it says so and waits.
+  // The number of workers that can take the declared work. If there is none, logs that and waits.
   std::int64_t workers();
-  // The links of those that have measured theirs; it waits a little for those that are doing so.
+  // The network speeds that workers have measured. Waits up to 15 s for those still measuring.
   std::vector<rounds::Link> links();
 
-  // Whether some of them run a job's calls, which they do in 32 bits.
+  // Whether pip workers are connected. They run a job's list of calls, always in 32 bits.
   bool has_pip_workers();
 
-  // Whether no worker could do one of its jobs, so that the caller should compute by itself.
+  // Whether the caller must compute alone, because no worker could do a job or the grid is down.
   bool has_failed() const { return computes_here_; }
 
-  // Takes the results of the job of that name that an earlier command has left, if there is one.
-  // It waits for the end of that job, unless the owner computes.
+  // Passes to `taker` the results of the job `name` that an earlier command has left, if any. Waits
+  // for the end of that job, unless the owner computes too.
   void rejoin(const std::string& name, const PartTaker& taker);
 
-  // Gets the number of workers once there is one, on the second thread.
+  // Builds a job for that many workers. Called on the second thread, once a worker is connected.
   using Order = std::function<GridOrder(std::int64_t workers)>;
-  // Computes a little beside these delivered parts. False if nothing was left, which ends the job.
+  // Computes a little locally, skipping `delivered` parts. False if nothing was left: the job ends.
   using Meanwhile = std::function<bool(const std::vector<std::int64_t>& delivered)>;
-  // Returns true if parts were dropped as wrong, so that another job should compute them. If no
-  // worker can do the job, it says so, and this and all later calls leave the work to the caller.
+  // Runs the job of `order`, and passes its results to `taker`. True if parts were dropped as wrong
+  // and need another job. If no worker can do the job, logs that; this and all later calls then
+  // leave the work to the caller.
   bool compute(const Order& order, const PartTaker& taker, const Meanwhile& meanwhile = {});
-  // For an Order that takes long: throws Errc::interrupted once its job is no longer wanted.
+  // A slow Order calls this, which throws Errc::interrupted once the job is no longer wanted.
   void throw_if_recalled() const;
 
-  // Follows the job of that name, or else submits it in place of the training before. Returns its
-  // last version. `phase` names its progress.
+  // Resumes the training job named job.name, or submits it in place of the previous training. Waits
+  // for its end, and returns its last weights (safetensors). `phase` labels the progress.
   std::string train(const GridData& data, const rounds::JobSpec& job, std::string weights,
                     const std::string& phase);
   // Removes the owner's job of that name, if the grid still has it.
   void remove_job_named(const std::string& name);
 
-  // Removes the jobs that have computed, and with them the copies that no training has read.
+  // Removes from the grid the jobs of compute(), and the dataset copies that no training has read.
   void finish();
 
  private:
@@ -124,7 +125,7 @@ class Grid {
   void collect(std::int64_t job, std::set<std::int64_t>& collected);
   std::size_t attend(const std::function<void()>& errand, const PartTaker& taker,
                      const Meanwhile& meanwhile);
-  // Returns why `work` has failed, or nothing.
+  // Runs `work`, tolerating only 5 s of outage. Returns its error message, or "" on success.
   std::string unless_down(const std::function<void()>& work);
   void tidy();
   bool is_beyond_workers(const rounds::JobStatus& status);
@@ -136,18 +137,18 @@ class Grid {
   const bool owner_computes_;
   AggregatorLink link_;
   std::chrono::seconds longest_outage_ = std::chrono::minutes(10);
-  std::optional<std::int64_t> computed_;  // its workers wait for the next job until it is removed
+  std::optional<std::int64_t> computed_;  // an ended job; until it is removed, its workers wait
   std::optional<std::int64_t> running_, trained_;
   std::map<std::string, std::vector<std::filesystem::path>>
-      hosted_;                         // the originals, by id of a copy
-  std::optional<std::string> unread_;  // a copy that it has begun to send, and that has no job yet
+      hosted_;                             // the originals, by id of a copy
+  std::optional<std::string> unread_;      // a copy whose upload has begun, and that has no job yet
   std::optional<std::string> unanswered_;  // the name of a job that may have been submitted
   bool computes_here_ = false, suits_pip_workers_ = false;
 
   std::atomic<bool> is_recalled_ = false;   // the second thread should end
-  std::atomic<bool> needs_answer_ = false;  // but not in the middle of this request
+  std::atomic<bool> needs_answer_ = false;  // the current request must finish despite a recall
   bool shows_progress_ = true;
-  std::mutex mutex_;  // guards the next two while there are two threads
+  std::mutex mutex_;  // guards `findings_` and `arrivals_` while there are two threads
   WorkerFindings findings_;
   std::deque<Arrival> arrivals_;
 };

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A dataset as the workers of a grid read it: from its mirrors, or as a copy without names
-// and metadata.
+// A dataset as a grid's workers read it: from its mirrors, or as a copy without names and metadata.
 #pragma once
 
 #include <filesystem>
@@ -20,38 +19,38 @@ namespace frag::trainer {
 
 class GridData {
  public:
-  // Copies these sources into `folder`, or else into one that lasts as long as this object. The
-  // dataset must outlive it. Errors as write_nameless_copy().
+  // Copies `sources` without their names into `folder`; if that is empty, into a temporary one.
+  // `dataset` must outlive this object. Errors as write_nameless_copy().
   GridData(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
            const CopiedFragments& fragments, const std::filesystem::path& folder = {},
            const CopyOptions& options = {});
-  // The dataset that `places` gave, or these splits of it. Errc::usage for tars.
+  // Uses `places` if they are mirrors, or copies `splits` (empty: all). Errc::usage for tars.
   GridData(const std::vector<std::string>& places, const SourceStore& store,
            const std::vector<std::string>& splits, const CopyOptions& options = {});
 
-  // A copy that was made of these originals, as known_copies.h names them. `marks` would withdraw
-  // its images. announce() also calls `check`, for withdrawals that no original records.
+  // Adopts a finished `copy` of `originals` (named as in known_copies.h), with its images'
+  // withdrawal `marks`. announce() also calls `check`, for withdrawals that no original records.
   GridData(std::unique_ptr<const DatasetFolder> copy, std::vector<std::filesystem::path> originals,
            Marks marks, std::function<void()> check = {});
 
-  // What the workers see, and the numbers there of a source and a fragment of the original.
+  // The dataset that the workers see. source() and fragment() map original numbers to its numbers.
   const SourceStore& store() const { return copy_ ? *copy_ : original_; }
   const Catalog& catalog() const { return store().catalog(); }
   std::uint32_t source(std::uint32_t original) const;
   FragmentId fragment(FragmentId original) const;
-  // The reverse. A withdrawal knows the files of the original, and not those of the copy.
+  // The original dataset, whose files withdrawals name, and the original numbers for the workers'.
   const Catalog& original() const { return original_.catalog(); }
   std::uint32_t original_source(std::uint32_t source) const;
   FragmentId original_fragment(FragmentId id) const;
 
-  // Null, and none, if the workers read the mirrors.
+  // The copy for the workers and the paths of its originals; null and empty if they read mirrors.
   const DatasetFolder* copy() const { return copy_.get(); }
   const std::vector<std::filesystem::path>& originals() const { return paths_; }
   bool is_of_parcels() const { return &original_ == copy_.get(); }
   const std::vector<std::string>& mirrors() const { return mirrors_; }
 
-  // Call it before the images go there. It lets `frag withdraw` find them, or else warns. Throws
-  // Errc::refused if one of them was withdrawn since the dataset was opened.
+  // Records `place` for `frag withdraw`, or warns if it cannot; call it before the images go there.
+  // Throws Errc::refused if one of the images was withdrawn since the dataset was opened.
   void announce(const KnownCopy& place) const;
 
  private:

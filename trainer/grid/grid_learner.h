@@ -24,8 +24,8 @@ class GridLearner : public NetworkLearner {
 
   ComputedPart predict(const PartInput& input);
 
-  // That of the last part, with the digest of its weights and its precision.
-  std::optional<Classifier> classifier_;  // one of these two
+  // The model of the last part, cached for the next. `made_from_` has its digest and precision.
+  std::optional<Classifier> classifier_;  // at most one of this and `of_pixels_` is set
   std::optional<PixelClassifier> of_pixels_;
   std::pair<std::string, std::optional<Precision>> made_from_;
   Precision packed_in_ = Precision::full;

@@ -11,13 +11,13 @@
 
 namespace frag::trainer {
 
-// A part is long enough that its requests cost little, and short enough that the others do not
-// wait long for the last one.
+// The target duration of a part: long enough that its requests cost little, and short enough that
+// the other workers do not wait long for the last part.
 inline constexpr double kSecondsOfPart = 6;
 inline constexpr std::size_t kMostParts = 2000;
 
-// Where each part ends in a list of things that take these times. Each worker gets several parts,
-// unless that would make more than `most`.
+// Splits a list of items that take these `seconds` into parts, and returns each part's end index
+// (exclusive). Each worker gets several parts, unless that would make more than `most`.
 inline std::vector<std::size_t> ends_of_parts(std::span<const double> seconds, std::int64_t workers,
                                               std::size_t most = kMostParts) {
   constexpr double kPartsOfWorker = 4;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The parcels of a prediction as parts of jobs, for their owner and for workers. The owner computes
-// a little of each part again, and takes nothing from a worker whose answer differs.
+// Computes the parcels of a prediction on a grid: the owner's and the workers' side. The owner
+// recomputes a little of each part, and takes nothing from a worker whose answer differs.
 #pragma once
 
 #include <functional>
@@ -15,37 +15,38 @@
 
 namespace frag::trainer {
 
-// What the grid fails to deliver is left to the caller. Errors as Grid. One thread at a time.
+// Collects parcels into jobs for a grid. The caller must compute any that get no answer. Errors as
+// Grid. One thread at a time.
 class GridParcels {
  public:
   struct Task {
-    std::string key;  // of the model, the images and the options, so that a job is found again
+    std::string key;  // identifies model, images and options, so that a job is found again
     Precision precision = Precision::full;
     Json common = Json::object();                    // what else a worker needs for the ParcelModel
-    std::vector<std::filesystem::path> originals{};  // as in GridData
-    std::function<void()> before_sending = [] {};    // on another thread
+    std::vector<std::filesystem::path> originals{};  // the images' origins, for withdrawals
+    std::function<void()> before_sending = [] {};    // may throw; runs on another thread
   };
 
-  // The grid and the model must outlive it.
+  // `grid` and `model` must outlive this object.
   GridParcels(Grid& grid, ParcelModel& model, const ModelCard& card, Task task);
 
-  // Whenever there are enough for a job, it gets their answers. `key` is unique, and `marks` are
-  // those of its image. `take` may be called on any thread.
+  // Receives the answer for one parcel. It may be called on any thread.
   using Take = std::function<void(const ComputedPart& answer)>;
+  // Queues a parcel with a unique `key` and its image's withdrawal `marks`. Flushes a full job.
   void add(const std::string& key, Parcel parcel, const std::string& marks, Take take);
-  // Gets the answers of all that were added.
+  // Runs a job for all queued parcels, and passes each answer to its `take`.
   void flush();
 
  private:
   struct Waiting {
     Image pixels;
-    Take take;  // empty once it has its answer
+    Take take;  // empty once the parcel has its answer
   };
   // The parcels of one job.
   struct Load {
     std::vector<WorkPiece> pieces;
-    std::vector<Waiting> waiting;                // for each of them
-    std::map<std::string, std::size_t> numbers;  // by name
+    std::vector<Waiting> waiting;                // one per piece
+    std::map<std::string, std::size_t> numbers;  // the index of each piece, by its name
     Marks marks;
     std::uint64_t bytes = 0, order_bytes = 0;
   };
@@ -58,7 +59,7 @@ class GridParcels {
   Grid& grid_;
   ParcelModel& model_;
   const Task task_;
-  const std::uint64_t most_bytes_;  // of a job
+  const std::uint64_t most_bytes_;  // the limit on one job's pixels and results
   GridWork work_;
   Load load_;
   bool has_rejoined_ = false;

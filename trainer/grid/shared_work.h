@@ -15,23 +15,23 @@ namespace frag::trainer {
 
 struct WorkPiece {
   Json entry;                      // a part is a list of these
-  double seconds = 0;              // of one core, as estimated
-  std::uint64_t result_bytes = 0;  // at most
+  double seconds = 0;              // the estimated time on one core
+  std::uint64_t result_bytes = 0;  // an upper bound on the size of its result
 };
 
 struct SharedWork {
   std::vector<WorkPiece> pieces;
-  // Called just before each job is sent, on another thread.
+  // Returns the dataset for the workers. Called just before each job is sent, on another thread.
   std::function<const GridData&()> data;
-  // These two take the numbers of pieces. `compute` does them here, and keeps their results.
+  // `is_done` and `compute` take indices of `pieces`. `compute` works locally, and stores results.
   std::function<bool(std::size_t)> is_done;
   std::function<void(std::span<const std::size_t>)> compute;
-  bool side_by_side = false;  // each thread of `compute` takes pieces of its own
+  bool side_by_side = false;  // `compute` runs its pieces in parallel, so it gets several at once
   std::size_t most_parts = kMostParts;
 };
 
-// Fills in the parts of `job`. Those of a faulty worker go into another job. What is missing in the
-// end is left to the caller. Errors as Grid, and those of the functions.
+// Computes `work` on the grid and here, filling in the parts of `job`. A faulty worker's parts go
+// into another job. The caller must compute what stays missing. Errors as Grid and the callbacks.
 void share_work(Grid& grid, GridWork& job, const SharedWork& work, const PartTaker& taker);
 
 }  // namespace frag::trainer

@@ -14,7 +14,7 @@ namespace frag::trainer {
 
 class NetworkLearner : public Learner {
  public:
-  // `modules`: the TorchScript files that it may run.
+  // `modules` are the TorchScript files that this worker may run.
   explicit NetworkLearner(std::vector<ModuleFile> modules = {}) : modules_(std::move(modules)) {}
 
   const ModuleFile* admit(std::int64_t job, const std::string& model,
@@ -27,15 +27,15 @@ class NetworkLearner : public Learner {
                               const ModuleFile* module) override;
 
  private:
-  // The network of the last task if it fits this one, with these weights.
+  // A network with `weights` for this task. Reuses the last task's network if that fits.
   Network& network_for(const TaskInput& input, const rounds::ModelWeights& weights);
 
   const std::vector<ModuleFile> modules_;
   std::optional<Network> network_;
-  std::vector<std::uint64_t> class_counts_;  // of the last task that it trained
+  std::vector<std::uint64_t> class_counts_;  // fragments per class in the last trained task
 };
 
-// A task with this learner.
+// Runs one training task with a fresh NetworkLearner, and returns its result file.
 TaskResult do_task(const TaskInput& input, TaskMemory& memory, const AfterStep& after_step = {});
 
 // Accuracy and mean cross-entropy of `weights` over `set`. Weights whose outputs are not finite

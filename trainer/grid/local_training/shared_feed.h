@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The batches of a worker that several ranks share: rank 0 reads each and sends it to the others.
-//
-// Every rank makes the same calls. One thread at a time.
+// Shares a worker's batches among its ranks: rank 0 reads each batch and broadcasts it, and each
+// rank takes its rows. Every rank must make the same calls. One thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +15,15 @@ namespace frag::trainer {
 
 class SharedFeed : public BatchFeed {
  public:
-  // `whole` gives whole batches on rank 0 and is null on the others. Both must outlive it.
+  // `whole` gives whole batches on rank 0, and is null on other ranks. Both must outlive this feed.
   SharedFeed(Group& group, BatchFeed* whole) : group_(group), whole_(whole) {}
 
-  // If `whole` throws, rank 0 rethrows that, and the others throw Errc::interrupted.
+  // If rank 0's feed throws in begin() or next(), the other ranks throw Errc::interrupted.
   EpochOutline begin(std::int64_t epoch, std::int64_t step) override;
   const Batch* next() override;
 
  private:
-  // What `make` returns on rank 0.
+  // Calls `make` on rank 0, and returns its result on every rank.
   std::string from_first(const std::function<std::string()>& make);
 
   Group& group_;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Lets a simulation resume. Its rounds follow from what the work answers, so it is run again from
-// the start with the answers in a journal, and real work begins where that ends.
+// Lets a simulation resume. Its rounds depend only on what the SimulatedWork answers, so it is
+// replayed from the start with the answers in a journal. Real work begins where the journal ends.
 //
 //   journal.json   the answers, and the number of calls that the state belongs to
 //   state-CALLS/   as SimulatedTraining::save_to() writes it
@@ -17,15 +17,15 @@ namespace frag::trainer {
 
 class KeptSimulation : private SimulatedWork {
  public:
-  // Uses a folder below `root` that is named after the job, its first weights and the fleet. The
-  // last three must outlive it. Errc::refused if another process uses that folder.
+  // Loads or starts a journal in a folder below `root` that is named after the job, its weights and
+  // the fleet. `job`, `fleet` and `work` must outlive this. Errc::refused if the folder is in use.
   KeptSimulation(const std::filesystem::path& root, const PreparedJob& job,
                  const FleetSettings& fleet, SimulatedTraining& work);
 
-  // As run_virtual_rounds(). It saves after a round, unless that would take over a tenth of the
-  // time, and when it is stopped. Errc::bad_input if the folder is damaged.
+  // Runs the job to its end, as run_virtual_rounds(). Saves when stopped, and after a round unless
+  // that would take over a tenth of the time. Errc::bad_input if the folder is damaged.
   VirtualOutcome run(const RoundReport& report);
-  // Those that were kept; run() reports them again, at once.
+  // The number of rounds in the journal at the start. run() replays and reports them at once.
   std::int64_t kept_rounds() const { return kept_rounds_; }
 
  private:
@@ -40,7 +40,7 @@ class KeptSimulation : private SimulatedWork {
   void keep_only(const std::set<std::int64_t>& versions) override;
   rounds::Measurement measure(const rounds::EvaluationLease& lease) override;
 
-  // The journal's next answer, or else that of `work`. `call` names the call.
+  // Replays the journal's next answer, which must be for `call`, or runs and records `work`.
   Json answer(const std::string& call, const std::function<Json()>& work);
   std::filesystem::path state_after(std::size_t calls) const;
   void save();
@@ -52,7 +52,7 @@ class KeptSimulation : private SimulatedWork {
   std::optional<FileLock> lock_;
   Json journal_ = Json::array();
   bool repeats_ = true;  // journals up to 0.6.0 are of rounds in which nobody repeated a straggler
-  double outlier_factor_ = job_.job.outlier_factor;  // a simulation goes on as it has begun
+  double outlier_factor_ = job_.job.outlier_factor;  // a resumed simulation keeps its first value
   std::size_t calls_ = 0, saved_calls_ = 0;
   std::int64_t kept_rounds_ = 0;
   Clock::time_point next_save_{};
