@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the search for copies and specimens needs of each image. That depends only on the pixels, so
-// the file NAME.fingerprints keeps it beside a dataset, and an update looks only at new images.
-// Without the file, a search only takes longer.
-//
-// A fingerprint shows the edges of its image. So only its owner may read the file, and a withdrawal
+// What the search for copies and specimens needs of each image. It depends only on the pixels, so
+// the optional file NAME.fingerprints caches it beside a dataset, to speed up updates. A
+// fingerprint shows its image's edges, so only its owner may read the file, and a withdrawal
 // deletes it.
 #pragma once
 
@@ -30,8 +28,8 @@ struct Fingerprint {
   std::unique_ptr<const Sketch> sketch;  // on the heap, because it has 17 KB
   std::optional<Appearance> appearance;
   std::optional<Keypoints> keypoints;
-  // An image with fewer pixels than its sketch is soon looked at again, and its fingerprint would
-  // take many times its space.
+  // Whether to save it. Not for an image with fewer pixels than its sketch: that is quick to
+  // compute again, and the fingerprint would take many times the image's space.
   bool is_worth_keeping = true;
 };
 
@@ -39,21 +37,20 @@ Fingerprint fingerprint_of(const Image& picture, FingerprintParts parts);
 
 std::filesystem::path fingerprints_file_of(const std::filesystem::path& dataset);
 
-// By the digests of pixels. lacks() and add() may be called on several threads.
+// A cache of fingerprints by digest of pixels. lacks() and add() may be called concurrently.
 class Fingerprints {
  public:
-  // Only in memory.
   Fingerprints() = default;
-  // Starts with those that are kept beside the dataset, as far as their file is intact.
+  // Loads the intact records of the file NAME.fingerprints beside `dataset`, if it exists.
   explicit Fingerprints(const std::filesystem::path& dataset);
 
   bool lacks(const std::string& pixels, FingerprintParts parts) const;
-  // Does nothing unless it lacks() them.
+  // Computes and caches `parts` for the image with the digest `pixels`, unless they are cached.
   void add(const std::string& pixels, const Image& picture, FingerprintParts parts);
-  // Null unless it has these parts.
+  // The fingerprint for the digest `pixels`; null if there is none with all of `parts`.
   const Fingerprint* find(const std::string& pixels, FingerprintParts parts) const;
 
-  // Keeps those of `sources`, and no others. Errc::io.
+  // Saves the fingerprints of `sources`, and no others; with none, removes the file. Errc::io.
   void save(const SourceTable& sources) const;
 
  private:

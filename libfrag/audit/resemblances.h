@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the pixels of sources say about their groups.
+// Finds copies and overlapping images among sources, as evidence for their groups.
 #pragma once
 
 #include <cstdint>
@@ -13,34 +13,35 @@
 
 namespace frag {
 
-// Of more sources, only those with equal pixels are paired: the search keeps 42 KB of each.
+// With more sources than this, only exact copies are found, since the search keeps 42 KB of each.
 inline constexpr std::size_t kMostCompared = 50'000;
 
-// Each includes those before it.
+// What a search for similar images looks for. Each value includes the earlier ones.
 enum class Sought {
-  copies,         // as check() finds them: changed, mirrored, or in quarter turns
-  turned_copies,  // at any angle
+  copies,         // also edited, mirrored, or rotated by quarter turns, as check() finds them
+  turned_copies,  // copies rotated by any angle
   overlaps,
 };
 
 struct Resemblances {
-  // Of sources with equal pixels, each is paired with the first, unless they are blank.
+  // Pairs of copies. Sources with equal pixels are each paired with the first, unless blank.
   std::vector<SourcePair> copies;
-  std::vector<SourcePair> overlaps{};     // other pairs that show the same place, at any angle
-  std::vector<Appearance> appearances{};  // by source, ranked; empty if only copies are sought
+  std::vector<SourcePair> overlaps{};     // pairs that are no copies, but show the same place
+  std::vector<Appearance> appearances{};  // one per source, ranked; empty if the search needs none
 };
 
 struct ComparedSource {
   std::string name;
-  std::string pixels;  // their digest
+  std::string pixels;  // the digest of its pixels
   std::uint32_t class_number = 0;
-  bool is_new = true;  // pairs of two that are not may be missed
+  bool is_new = true;  // a pair in which neither source is new may be missed
 };
 
-// What a search among so many sources needs of each.
+// The parts of each fingerprint that a search for `sought` among `sources` images needs.
 FingerprintParts parts_needed(Sought sought, std::size_t sources);
 
-// On all cores. A source without those parts is paired only with equal ones. Errc::interrupted.
+// Finds copies and, if `sought`, overlaps among `sources`, on all cores. A source whose fingerprint
+// lacks parts_needed() is paired only with exact copies. Errc::interrupted.
 Resemblances find_resemblances(std::span<const ComparedSource> sources, const Fingerprints& prints,
                                Sought sought);
 
