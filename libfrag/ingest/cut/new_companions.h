@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Keeps thumbnails, masks and what systems leave behind out of a dataset that has none of them.
+// Keeps thumbnails, masks and system files out of an update, if the dataset has none of that kind.
 #pragma once
 
 #include <filesystem>
@@ -11,7 +11,8 @@
 
 namespace frag {
 
-// The names of such files in `scan`. Adds a note for each kind.
+// Returns the new files in `scan` to leave out: thumbnails, masks and system files, if the dataset
+// has none of that kind. Adds a note for each kind.
 std::set<std::string> new_companions(const Catalog& dataset, const Revision& known,
                                      const std::filesystem::path& images, const SourceScan& scan,
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tells the images that a cut has left out, as events.
+// Logs an event for each image that a cut has left out.
 #pragma once
 
 #include <vector>

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Keeps withdrawn images out of a cut, although their files are still in the user's folder.
-//
-// Belongs to one thread.
+// Keeps withdrawn images out of a cut, though the user's folder still has them. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -17,19 +15,19 @@ namespace frag {
 
 class WithdrawnFilter {
  public:
-  // Takes the marks of the dataset that the cut adds to or replaces, and the recorded ones.
+  // Loads the withdrawal marks of the dataset at `options.dataset` and of the user's record.
   explicit WithdrawnFilter(const CutOptions& options);
 
-  // Lets these files and folders pass. Errc::not_found if `scan` has no image for one of them.
+  // Exempts these files or folders from the filter. Errc::not_found if one has no image in `scan`.
   void admit(const std::vector<std::string>& names, const SourceScan& scan);
   const std::vector<std::string>& admitted() const { return admitted_; }
   const Marks& marks() const { return marks_; }
-  // Those of the admitted sources that skips() has seen.
+  // The withdrawal marks to drop: those of the admitted sources that were passed to skips().
   const Marks& lifted() const { return lifted_; }
 
-  // Takes the withdrawn sources out. If none remains, nothing else does, and the name is hashed.
+  // Removes withdrawn sources from `examined`. If none is left, keeps only its state and name hash.
   void apply(Examination& examined);
-  // True for a file of which apply() has left nothing; counts it.
+  // Whether apply() has removed all sources of this file. Counts such files for notes().
   bool skips(const Examination& examined);
   std::vector<std::string> notes() const;
 
