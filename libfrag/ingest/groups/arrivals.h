@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Places the images that join a dataset with those that they belong to: by the rule of its groups,
-// and as copies. Every cut and update that adds to a dataset passes here. Belongs to one thread.
+// Puts images that join a dataset into the groups of their specimens, by the rule behind the
+// existing groups and by a search for copies. Every cut and update that adds images calls this.
 #pragma once
 
 #include <filesystem>
@@ -17,21 +17,21 @@
 namespace frag {
 
 struct Arrivals {
-  std::vector<SourcePair> ties;  // of sources whose groups must be united
+  std::vector<SourcePair> ties;  // pairs of sources whose groups must be merged
   std::vector<std::string> notes;
 };
 
 struct ArrivalRequest {
   std::filesystem::path images;
-  const SourceScan& scan;  // with the other columns of its table
+  const SourceScan& scan;  // its other columns may name specimens
   bool has_table_of_groups = false;
   bool follows_moves = true;
-  bool is_literal = false;  // the names of folders mean nothing
+  bool is_literal = false;  // skip the check for new images in a folder named like "test"
 };
 
-// Errc::bad_input names a source that would join two splits, or that lies in a test folder
-// which the labels do not know. Unless it `follows_moves`, Errc::usage
-// names a new source that is a stored one whose file has moved.
+// Finds the groups that the new, moved and replaced sources of `next` must join. Errc::bad_input if
+// one would join two splits, or lies in a test folder although the labels state no split for it.
+// Without `follows_moves`, Errc::usage if a new source is a stored one whose file has moved.
 Arrivals place_arrivals(const DatasetFolder& old, const std::vector<NextSource>& next,
                         const ArrivalRequest& request, Comparison& comparison);
 

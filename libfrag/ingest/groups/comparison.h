@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Compares the images of a dataset or of its next version, and decodes as few as it can for that:
-// it takes kept fingerprints first, and then the pixels that a cut reads anyway.
+// Searches a dataset or its next version for copies and overlaps. To decode few images, it uses
+// cached fingerprints first, and then the pixels that a cut reads anyway.
 #pragma once
 
 #include <atomic>
@@ -20,25 +20,25 @@ namespace frag {
 
 class Comparison {
  public:
-  // The files that a cut reads, and how.
+  // The files of a cut, and the settings for reading them.
   struct Files {
     const SourceScan& scan;
     ExamineSettings settings;
   };
 
-  // An image that `stored` has is read from there, and any other from `files`. Both must outlive
-  // this object.
+  // Uses the fingerprints cached beside `dataset`. Images without one are read from `stored` (may
+  // be null) if they are there, else from `files`. What both refer to must outlive this object.
   Comparison(const std::filesystem::path& dataset, const DatasetFolder* stored,
              std::optional<Files> files = {});
 
-  // For ExamineSettings::show, on any thread. `sought` is what compare() will probably be asked.
+  // Fingerprints a new image while it is decoded, for a later compare() of `sought`. Thread-safe.
   void look_at(const Source& row, const Image& picture, Sought sought);
 
-  // Adds to `notes` what it could not compare. Errc::io; Errc::interrupted.
+  // Finds copies and overlaps. Notes the images it cannot compare. Errc::io; Errc::interrupted.
   Resemblances compare(std::span<const ComparedSource> sources, Sought sought,
                        std::vector<std::string>& notes);
 
-  // Call once the dataset has these sources. Errc::io.
+  // Saves the fingerprints of `sources` beside the dataset, for later updates. Errc::io.
   void keep(const SourceTable& sources) const { prints_.save(sources); }
 
  private:

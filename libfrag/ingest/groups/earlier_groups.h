@@ -18,11 +18,11 @@ namespace frag {
 class EarlierGroups {
  public:
   EarlierGroups() = default;
-  // Has none if there is no such dataset, if it is damaged, or if its user has stated the groups.
+  // Reads the groups of `dataset`; none if it is missing or damaged, or if its user stated them.
   explicit EarlierGroups(const std::filesystem::path& dataset);
 
-  // The sources of `tables` that this rule gives to one specimen. They have the original `names`,
-  // and `columns` have a cell for each.
+  // Returns pairs of sources of `tables` that show one specimen by the rule behind the earlier
+  // groups. `names` (the original ones) and each of `columns` have an entry per source.
   std::vector<SourcePair> pairs_in(const Tables& tables, const std::vector<std::string>& names,
                                    const NamedColumns& columns) const;
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What could name the specimen of an image: a column, folders, or a part of its name. Pure
-// functions; thread-safe.
+// Lists what could name an image's specimen: a column, folders, or a part of its name. Pure.
 #pragma once
 
 #include <string>
@@ -14,26 +13,26 @@ namespace frag {
 
 using NamedColumns = std::vector<std::pair<std::string, std::vector<std::string>>>;
 
-// Each vector has an entry per source.
+// The names, classes and table cells of sources. Each vector has an entry per source.
 struct NamedSources {
   std::vector<std::string> names;  // paths below the folder of images
   Partition classes;
-  NamedColumns columns{};  // titles and cells
+  NamedColumns columns{};  // the title and the cells of each table column
 };
 
 struct GroupCandidate {
-  std::string origin;  // `the column "case"`, `folders like "p3" in a/p3/1.png`
-  Partition groups;    // a source without a value is alone
-  // Its values are magnifications, splits or a column's few categories, and so no specimens.
+  std::string origin;  // for messages: `the column "case"`, `folders like "p3" in a/p3/1.png`
+  Partition groups;    // sources with equal values; one without a value is a group by itself
+  // True if the values are no specimens, but magnifications, splits or a column's few categories.
   bool is_setting = false;
-  // Its few values mix the classes, and no word says that they are specimens.
+  // True if the values may be splits: they are few, mix the classes, and none is like "patient".
   bool may_be_splits = false;
-  // Most of its values are bare words in file names, such as "png" or the "P" of "C12P7".
+  // True if most values are parts of file names without a digit, as "png" or the "P" of "C12P7".
   bool is_word = false;
 };
 
-// Each divides the classes in another way, and joins some of their sources. The plainest come
-// first.
+// Returns the groupings that columns, folders and parts of names suggest, the simplest first. Each
+// joins some sources of a class, and no two divide the classes in the same way.
 std::vector<GroupCandidate> group_candidates(const NamedSources& sources);
 
 }  // namespace frag

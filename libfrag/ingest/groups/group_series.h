@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Specimens that only a counter or a time in the names reveals: their images follow each other.
-// Pure functions; thread-safe.
+// Finds specimens whose images merely follow each other, by a counter or time in their names. Pure.
 #pragma once
 
 #include <optional>
@@ -12,16 +11,16 @@
 
 namespace frag {
 
-// The mean appearance of each part, at its first source.
+// Returns the mean appearance of each part, at the index of its first source; zeros elsewhere.
 std::vector<Appearance> means_of(const Partition& parts, std::span<const Appearance> appearances);
 
 struct ImageSeries {
   Partition series;
-  double correlation = 0;  // of neighbours, as in Cohesion
+  double correlation = 0;  // intraclass correlation of neighbours' appearances; 0 is chance
 };
 
-// Orders the `groups` of each class by name. If neighbours are much more similar than others, it
-// joins them up to where their appearance changes.
+// Sorts the `groups` of each class by name, and merges runs of similar neighbours into series.
+// Returns nullopt unless neighbours are much more similar than other groups of their class.
 std::optional<ImageSeries> find_series(const NamedSources& sources, const Partition& groups,
                                        std::span<const Appearance> appearances);
 

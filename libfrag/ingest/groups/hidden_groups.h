@@ -15,22 +15,22 @@
 namespace frag {
 
 struct GroupEvidence {
-  std::string origin;      // as in GroupCandidate
-  double correlation = 0;  // as in Cohesion
+  std::string origin;      // what names the groups, for messages: `the column "case"`
+  double correlation = 0;  // intraclass correlation of their appearances; 0 is chance
   std::size_t groups = 0;
-  bool may_be_splits = false;  // as in GroupCandidate
+  bool may_be_splits = false;  // the groups may be splits such as train and test
 };
 
 struct HiddenGroups {
-  Partition groups;                    // with the known ones united
-  std::vector<GroupEvidence> taken{};  // empty if only the known ones were found
-  // Groups of similar images that were not taken: finer ones, and those that cut across them.
+  Partition groups;                    // the groups that were found, merged with the known ones
+  std::vector<GroupEvidence> taken{};  // the groupings used; empty if only known groups remain
+  // Groupings of similar images that were not used: within `groups`, and cutting across them.
   std::vector<GroupEvidence> finer{}, across{};
-  bool follows_earlier = false;  // the rule of a replaced dataset has joined more
+  bool follows_earlier = false;  // the rule of a replaced dataset has merged further sources
 };
 
-// `copies` count as one image in the tests. `known` are coarser: all that is certain to belong
-// together. `appearances` are ranked.
+// Finds the specimens among `sources`. Each part of `copies` counts as one image in the statistical
+// tests. `known` has all that certainly belongs together, copies too. `appearances` are ranked.
 HiddenGroups find_hidden_groups(const NamedSources& sources,
                                 std::span<const Appearance> appearances, const Partition& copies,
                                 const Partition& known);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The parts of paths that could name a specimen: stretches of folders, words or numbers. Pure
-// functions; thread-safe.
+// Lists the parts of paths that could name a specimen: runs of folders, words or numbers. Pure.
 #pragma once
 
 #include <functional>
@@ -13,20 +12,19 @@ namespace frag {
 
 enum class NamePlace { folders, name, name_in_folder };
 
-// Gets the same part of each name, which is empty if a name is too short.
+// Receives one part, such as the second word, of every name; empty for a name that is too short.
 using NamePartVisitor = std::function<void(NamePlace, std::vector<std::string_view>)>;
 
-// The plainest parts come first, and none comes twice. Errc::interrupted after a stop signal.
+// Calls `visit` once per run of folders or words in `names`, simplest first. Errc::interrupted.
 void for_each_name_part(const std::vector<std::string>& names, const NamePartVisitor& visit);
 
-// "a9" for "P-17".
+// Returns an "a" for each run of letters and a "9" for each run of digits: "a9" for "P-17".
 std::string form_of(std::string_view value);
 
-// "P-9" for "P-17".
+// Replaces each run of digits by one "9": "P-9" for "P-17".
 std::string without_numbers(std::string_view value);
 
-// The stretches of up to four words or numbers anywhere in a path, the longest first. None is only
-// a number.
+// Returns all runs of 1 to 4 words or numbers in `path` that contain a letter, longest first.
 std::vector<std::string_view> stretches_in(std::string_view path);
 
 }  // namespace frag

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What placing the new images of a dataset needs to know of each source. A value.
+// The facts about a source that place_arrivals() needs.
 #pragma once
 
 #include <cstdint>
@@ -11,15 +11,15 @@
 
 namespace frag {
 
-// A source of the next version, with its original name.
+// A source of a dataset's next version. It has its original name even in an anonymous dataset.
 struct NextSource {
   std::string name, class_name, pixels;
   std::string group;
-  std::optional<std::string> split;     // nullopt: it is still to be drawn
-  std::optional<std::uint32_t> stored;  // its number in the dataset; nullopt: it is new
+  std::optional<std::string> split;     // nullopt if it is still to be assigned
+  std::optional<std::uint32_t> stored;  // its index in the old version; nullopt if it is new
   bool has_moved = false, is_replaced = false;
 
-  // `row.group` counts unless `group` is set.
+  // Converts `source`. Its stated group is used if it has one, else `source.row.group`.
   static NextSource of(const ExaminedSource& source, std::optional<std::uint32_t> stored) {
     const Source& row = source.row;
     return {.name = row.name,

@@ -10,20 +10,20 @@
 
 namespace frag {
 
-// What is known about the group of one source.
 struct GroupFacts {
-  std::optional<std::string> before;  // in the dataset; nullopt: the source is new
-  std::optional<std::string> stated;  // by a table
-  // What its name implies, by the recipe's expression or as its file: now, and in the dataset.
+  std::optional<std::string> before;  // its group in the old version; nullopt if the source is new
+  std::optional<std::string> stated;  // the group that a table gives it, if any
+  // The group that its new and its old name imply: by the recipe's expression, or else its file.
   std::string implied, implied_before;
 };
 
 struct RevisedGroups {
-  std::vector<std::string> groups;     // by source
+  std::vector<std::string> groups;     // the group of each source
   std::vector<std::string> undivided;  // groups that stay whole although a table divides them
 };
 
-// `has_rule`: the recipe has a group expression. With `divides`, a table may divide groups.
+// Assigns the groups of a dataset's next version. `has_rule`: the recipe has a group expression. An
+// existing group that a table divides stays whole, unless `divides` is set.
 RevisedGroups revise_groups(const std::vector<GroupFacts>& sources, bool has_rule, bool divides);
 
 }  // namespace frag

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which sources of a dataset belong together: stated groups, copies, overlaps and hidden specimens.
+// Finds the sources that belong together: stated groups, copies, overlaps and hidden specimens.
 #pragma once
 
 #include <map>
@@ -14,28 +14,28 @@
 namespace frag {
 
 struct GroupRequest {
-  std::vector<bool> listed{};        // by source, if a GroupTable has been applied: it has a row
-  const SourceScan* scan = nullptr;  // of a cut; its other columns may name specimens
-  bool has_history = false;          // but not kHistoryColumns
+  std::vector<bool> listed{};        // whether --groups lists each source; empty without that table
+  const SourceScan* scan = nullptr;  // null outside a cut; its other columns may name specimens
+  bool has_history = false;          // ignore kHistoryColumns in the search for specimens
   bool independent = false;          // the user says that only copies belong together
   EarlierGroups earlier{};
 };
 
-// The vectors of names have one per source, also the original ones of an anonymous dataset. A
-// united group is named after that of its first source.
+// The groups of a dataset's sources. The vectors of names have an entry per source, with original
+// names even in an anonymous dataset. A merged group keeps the group name of its first source.
 struct SourceGroups {
-  std::vector<std::string> names;        // of the sources
-  std::vector<std::string> given;        // by the labels, the recipe and the table
-  std::vector<std::string> with_copies;  // those, united by copies
-  std::vector<std::string> united;       // with all that was found
-  bool given_join = false;               // sources that are neither copies nor parts of one file
-  // The user has stated neither groups nor independence, and most images are in no specimen.
+  std::vector<std::string> names;        // the name of each source
+  std::vector<std::string> given;        // each source's group by the labels, recipe and --groups
+  std::vector<std::string> with_copies;  // each source's given group, merged with those of copies
+  std::vector<std::string> united;       // each source's final group, with all that was found
+  bool given_join = false;  // some given group joins different files that are not copies
+  // True if the user has stated neither groups nor independence, and most images have no specimen.
   bool are_unknown = false;
   Sought sought = Sought::copies;
   std::vector<SourcePair> copies, overlaps;
   HiddenGroups hidden;
 
-  // For people: how they are known, as in "from folders like ...", and how to correct that.
+  // For messages: where the groups come from ("from folders like ..."), and how to correct them.
   std::string origin, advice;
   std::vector<Notice> notes, warnings;
 
@@ -44,12 +44,12 @@ struct SourceGroups {
   bool are_guessed() const { return united != with_copies; }
 };
 
-// `tables` have the given groups, and need no splits. `originals` is the key of an anonymous
-// dataset. Errors as Comparison::compare().
+// Searches for copies, overlaps and specimens, and merges the given groups of `tables` by them.
+// `originals` maps the hashes of an anonymous dataset to names. Errors as Comparison::compare().
 SourceGroups find_groups(const Tables& tables, const std::map<std::string, std::string>& originals,
                          const GroupRequest& request, Comparison& comparison);
 
-// The classes that the fragments of a source have, by number.
+// The numbers of the classes that the fragments of `source` have.
 std::vector<std::uint32_t> classes_of(const Source& source);
 
 }  // namespace frag

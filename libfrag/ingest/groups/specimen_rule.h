@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Finds the rule behind a dataset's groups again: the column, folder or part of the names that puts
-// its files into just those groups. So the groups themselves keep the rule, whichever release,
-// survey or table has made them. Pure functions; thread-safe.
+// Recovers the rule behind a dataset's groups: the column, folder or part of the names that yields
+// just those groups. So no rule is stored, whichever release, survey or table made them. Pure.
 #pragma once
 
 #include <compare>
@@ -19,26 +18,27 @@ namespace frag {
 struct PlacedFile {
   std::string name;
   std::string class_name;
-  std::optional<std::string> group;  // nullopt if it is new
-  bool has_moved = false;            // then its name may contradict its group
+  std::optional<std::string> group;  // its group in the dataset; nullopt if the file is new
+  bool has_moved = false;  // it was moved or renamed, so its name may contradict its group
 };
 
 struct Specimen {
   std::string name{};        // "mouse_03"; empty if the rule says nothing about the file
-  std::string class_name{};  // only if each class has its own numbering
+  std::string class_name{};  // empty unless each class numbers its specimens separately
   auto operator<=>(const Specimen&) const = default;
 };
 
-// The cells of those columns of the scanned table that have no role.
+// Returns the scanned table's columns that have no role, with a cell for each of `files`.
 NamedColumns columns_of_files(const SourceScan& scan, const std::vector<std::string>& files);
 NamedColumns columns_of_files(const SourceScan& scan, const std::vector<PlacedFile>& files);
 
-// Pairs of files of different groups that the column behind the groups calls one specimen.
+// Returns pairs of files in different groups that the column behind the groups calls one specimen.
 std::vector<SourcePair> parted_by_groups(const std::vector<PlacedFile>& files,
                                          const NamedColumns& columns);
 
-// One per file. A rule must account for half of what the groups join. A name may occur repeatedly,
-// for the pages of a file; `columns` have a cell for each.
+// Returns the specimen of each file, by the column or part of the names that best explains the
+// existing groups; all are empty if none explains half of what the groups join. A name may repeat,
+// for the pages of a file. `columns` have a cell for each of `files`.
 std::vector<Specimen> specimens_by_names(const std::vector<PlacedFile>& files,
                                          const NamedColumns& columns);
 
