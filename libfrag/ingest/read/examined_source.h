@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What examining has found out about one source.
+// The result of examine() for one source: its row, classes, fragments and mask.
 #pragma once
 
 #include <optional>
@@ -17,17 +17,17 @@ struct ClassBits {
   std::vector<bool> bits;
 };
 
-// A source as far as its own file determines it: without class number, position in the store or
-// group.
+// A source as its file and labels describe it, before it gets a class number, a place in the store
+// and its final group.
 struct ExaminedSource {
   Source row;
   std::string class_name;                   // empty if its fragments have their own classes
-  std::vector<ClassBits> kept;              // empty if all fragments are of class_name
-  std::optional<std::string> group, split;  // if the labels state them
-  std::vector<std::string> notes{};         // on its mask or annotations
-  // For each class of row.mask, the fragments that stand for it.
+  std::vector<ClassBits> kept;              // fragments by class; empty if all are of class_name
+  std::optional<std::string> group, split;  // nullopt unless the labels state them
+  std::vector<std::string> notes{};         // messages about its mask or annotations
+  // For each class of row.mask, a bit per fragment: whether sampling counts it for that class.
   std::vector<std::vector<bool>> contained{};
-  std::string mask_file{};  // until it is stored; not in the journal
+  std::string mask_file{};  // the bytes of the mask, until they are stored; not in the journal
 };
 
 }  // namespace frag

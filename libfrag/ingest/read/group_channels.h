@@ -10,11 +10,12 @@
 
 namespace frag {
 
-// A note with a fitting --group if such files have one class but different groups; else "".
+// Returns a warning that suggests a --group if files of one class look like the channels of one
+// field but lie in different groups. Otherwise "".
 std::string note_on_channel_files(const SourceTable& sources);
 
-// The marks, in order, by which files among `names` differ from `image` as its channels do, with
-// its own. Empty if there are no such files.
+// Returns the channel marks, such as "_w1" and "_w2", of `image` and of the other channels of its
+// field among the sorted `names`, in that order of names. Empty if it has no other channels.
 std::vector<std::string> marks_of_channels(const std::string& image,
                                            const std::vector<std::string>& names);
 

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Collects what the masks and outlines of examined files gave to note.
-//
-// Belongs to one thread.
+// Collects the notes on the masks and annotations of examined files. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -13,13 +11,13 @@
 
 namespace frag {
 
-// Those of all sources of a file, each once.
+// The notes on the masks or annotations of all sources of a file, without duplicates.
 std::vector<std::string> notes_on_labels(const Examination& examined);
 
 class LabelNotes {
  public:
   void add(const Examination& examined);
-  // One for each of the first files, and the number of others.
+  // Returns a line for each of the first five files that have notes, and one that counts the rest.
   std::vector<std::string> notes() const;
 
  private:

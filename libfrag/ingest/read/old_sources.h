@@ -11,17 +11,17 @@
 
 namespace frag {
 
-// In the order of the dataset, with their groups and splits stated. Those of an anonymous dataset
-// have their original names and groups; Errc::not_found or Errc::bad_input if its key lacks them.
+// Returns the dataset's sources in order, with their groups and splits as stated ones. If it is
+// anonymous, the original names are restored; Errc::not_found or bad_input if its key lacks them.
 std::vector<ExaminedSource> sources_of_version(const DatasetFolder& dataset);
 
-// The dataset's recipe. That of an anonymous dataset gets its `exclude` back from the key.
+// The dataset's recipe. If the dataset is anonymous, `exclude` is restored from its key file.
 Recipe recipe_of_version(const DatasetFolder& dataset);
 
 // A source's name without its page and box: "a.tif" for "a.tif#2#0,0,64,64".
 std::string file_of_source(std::string name);
 
-// Whether `place` is that file, or a folder above it.
+// Whether `place` is the path `file` itself, or a folder that contains it.
 inline bool is_at_or_below(const std::string& file, const std::string& place) {
   return file == place || file.starts_with(place.ends_with('/') ? place : place + "/");
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Lays the mask or the outlines of a source on its pixels. Thread-safe.
+// Reads the mask or the annotations of a source, and aligns them with its pixels. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -18,23 +18,24 @@ namespace frag {
 
 struct SourceLabels {
   LabelMap map;
-  std::vector<std::string> classes;  // names for its numbers
+  std::vector<std::string> classes;  // the name of each class number in `map` and `mask`
   std::vector<std::string> notes;
-  std::optional<LabelImage> mask;  // the same numbers for each pixel, if they were asked for
-  ObjectMap objects{};             // the same, if the recipe keeps them
+  std::optional<LabelImage> mask;  // the class number of each pixel; only if `with_mask` was set
+  ObjectMap objects{};             // filled if `with_mask` was set and the recipe has objects
 };
 
-// The recipe's labels are within sources. Errc::bad_input if they are missing, damaged or of
-// another size.
+// Reads the mask or annotations of the source `row`; the recipe must use one of them. Pixels
+// outside `entry.region` get no label. Errc::bad_input if missing, damaged or of another size.
 SourceLabels read_source_labels(const LabelledFile& entry, const ImageFile& file,
                                 const Recipe& recipe, const Source& row, bool with_mask);
 
-// The same for outlines that were read already. `covered` is as for draw_objects().
+// Rasterises `outlines` for the source `row`. If the recipe has objects, `covered` (may be null)
+// gets the whole shape of each object that others partly hide; see draw_objects().
 SourceLabels draw_source_labels(Annotations outlines, const LabelledFile& entry,
                                 const ImageFile& file, const Recipe& recipe, const Source& row,
                                 bool with_mask, std::vector<ObjectMap>* covered = nullptr);
 
-// The same errors, as far as the size of a mask or the outlines show them. Reads no pixels.
+// Errc::bad_input if the labels of `row` are missing, unreadable or of wrong size. Reads no pixels.
 void require_labels(const LabelledFile& entry, const ImageFile& file, const Recipe& recipe,
                     const Source& row);
 

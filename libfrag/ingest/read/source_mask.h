@@ -12,8 +12,8 @@
 
 namespace frag {
 
-// Sets the mask of `source`, except for its place in the store. `source.kept` must be complete.
-// `classes` has the names for the numbers in `mask`. Errc::bad_input if an object is too large.
+// Encodes `mask` and `objects` into `source`, and assigns each fragment of `source.kept` to one
+// class that it shows. `classes` names the mask's numbers. Errc::bad_input for too large an object.
 void add_mask(LabelImage mask, const ObjectMap& objects, const std::vector<std::string>& classes,
               const std::vector<Angle>& angles, const Tiling& tiling, ExaminedSource& source);
 

@@ -15,16 +15,16 @@ namespace frag {
 struct FileToStore {
   std::string bytes;
   std::string extension;
-  // Instead of `bytes`, for a slide or a large file, which waits in there.
+  // For a slide or a large file: the temporary folder that holds it instead of `bytes`. Else null.
   std::shared_ptr<const TemporaryFolder> folder{};
 
-  std::filesystem::path path() const;  // only with a `folder`
+  std::filesystem::path path() const;  // of the file in `folder`, which must not be null
 };
 
-// The new file has only the page, level, box and channels that `row` uses, and `row` is changed to
-// describe it. Scale and contrast are still applied when it is read, and give the same pixels.
-// JPEG and JPEG 2000 data is copied if possible, since it would grow tenfold without loss.
-// `original` has the bytes of `file`. Errors as ImageFile::read(); Errc::interrupted.
+// Returns a file without metadata that has only the page, level, box and channels that `row` uses,
+// and changes `row` to describe it. Scale and contrast are still applied on reading, with the same
+// result. JPEG and JPEG 2000 data is copied if possible, since lossless coding would take ten times
+// the space. `original` has the bytes of `file`. Errors as ImageFile::read(); Errc::interrupted.
 FileToStore strip_source(const ImageFile& file, const FilePart& original, const Recipe& recipe,
                          Source& row, std::int64_t whole_bytes = SourcePixels::kWholeBytes);
 

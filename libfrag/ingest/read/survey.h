@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The sources that a folder of images gives under a recipe, from headers alone.
+// Lists the sources that a recipe finds in a folder of images, from the files' headers alone.
 #pragma once
 
 #include <filesystem>
@@ -19,11 +19,11 @@ struct Headers {
 
 struct Survey {
   SourceScan scan;
-  std::vector<Headers> headers;  // by file of the scan
+  std::vector<Headers> headers;  // one for each of scan.files
 };
 
-// Reads on all cores, with a progress bar named `phase`. Vendor files are converted and channel
-// files joined for this. `other_columns` as in ScanOptions. Errors as scan_for_recipe().
+// Scans `images` and reads every header on all cores, with a progress bar named `phase`. Converts
+// vendor files and joins channels. `other_columns` as in ScanOptions. Errors as scan_for_recipe().
 Survey survey_images(const std::filesystem::path& images, const Recipe& recipe,
                      const std::string& phase, bool other_columns = false);
 

@@ -22,17 +22,17 @@ inline constexpr std::int64_t kSmallestTile = 8;
 // Numbers of sources, by width and height.
 using SizeCounts = std::map<std::pair<std::int64_t, std::int64_t>, std::uint64_t>;
 
-// How many of `angles` give an image of this size no fragment.
+// Counts the `angles` at which no fragment fits into an image of this size.
 std::size_t empty_angles(std::int64_t width, std::int64_t height, std::span<const Angle> angles,
                          const TilingSpec& spec);
 
-// Adds the remedy --tile auto if that would help.
+// Returns `reason`, with the remedy --tile auto if its image is too small and a smaller tile fits.
 Notice with_tile_auto(Notice reason);
 
-// Points to --tile auto if images were left out for their size; otherwise empty.
+// A note that suggests --tile auto if images were skipped as too small for the tile; else empty.
 Notice note_on_small_images(const std::vector<UnusedImage>& skipped);
 
-// Empty unless most angles give no fragment in at least half of the sources.
+// Advises a smaller tile if most angles yield no fragment in half the sources or more; else empty.
 Notice note_on_empty_angles(const SizeCounts& sizes, std::span<const Angle> angles,
                             const TilingSpec& spec);
 
