@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the groups that a search has found mean for the splits of a new dataset. A specimen is never
-// divided in silence: the split follows it, or the user is asked or warned.
+// Checks the splits of a new dataset against the groups that a search has found. A specimen is
+// never divided silently: the split follows it, or the user is asked or warned.
 #pragma once
 
 #include <filesystem>
@@ -13,20 +13,21 @@
 
 namespace frag {
 
-using StatedSplits = std::vector<std::optional<std::string>>;  // by source
+using StatedSplits = std::vector<std::optional<std::string>>;  // per source; nullopt if unstated
 
-// Returns the groups that agree with the splits which the labels state. Copies of a test image move
-// to the test, with a note in `groups`. A specimen in several splits is a question
-// (Errc::bad_input) if it `asks`. Otherwise the splits stand, and `groups` gets a warning.
+// Returns the groups to use, given the `stated` splits. Copies in several splits move to the
+// held-out one. A specimen in several splits raises a question (Errc::bad_input) if `asks`;
+// otherwise the splits stay and divide it. `groups` gets a warning for a move or a division.
 Partition reconcile_splits(const Tables& tables, bool asks, StatedSplits& stated,
                            SourceGroups& groups);
 
-// Errc::bad_input with a question if a class is missing from train or test only because the groups
-// are guessed. One answer accepts them, so it writes them to `table`, or to a numbered namesake.
+// Throws a question (Errc::bad_input) if guessed groups leave a class out of train or test. First
+// writes the groups to `table` (or NAME-2.csv, if that differs), so that an answer can accept them.
 void require_classes_in_splits(const Tables& tables, const SourceGroups& groups,
                                const std::filesystem::path& table);
 
-// The same question about a split that has failed with this `problem`.
+// Throws a question (Errc::bad_input) about guessed groups for which a split failed with `problem`.
+// It offers `answers`, then: one specimen per image, no test, or a table.
 [[noreturn]] void ask_about_groups(const std::string& problem, const SourceGroups& groups,
                                    std::vector<Notice::Answer> answers = {});
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tells which images change their split if a dataset is cut again from the start.
+// Warns about images that change their split when a dataset is cut again from the start.
 #pragma once
 
 #include <filesystem>
@@ -10,7 +10,7 @@
 
 namespace frag {
 
-// Call before `tables` replace the dataset. Empty if no source moves.
+// A warning about sources whose split in `tables` differs from that in `dataset`; "" if none does.
 std::string note_on_moved_splits(const std::filesystem::path& dataset, const Tables& tables);
 
 }  // namespace frag
