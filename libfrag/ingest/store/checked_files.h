@@ -2,9 +2,7 @@
 //
 // Remembers which image files agreed with a dataset at its last update, so that the next one need
 // not read them again. The file NAME.checked has one digest per image file and no names; without
-// it, an update only takes longer.
-//
-// Belongs to one thread.
+// it, an update only takes longer. Not thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -20,7 +18,7 @@ namespace frag {
 
 std::filesystem::path checked_file_of(const std::filesystem::path& dataset);
 
-// Whether reading the file tells the user nothing. Other files must be read again to tell it again.
+// Whether a file has no problem, remark or note. Other files are read again to repeat the message.
 bool is_unremarkable(const Examination& examined);
 
 class CheckedFiles {
@@ -29,21 +27,21 @@ class CheckedFiles {
 
   explicit CheckedFiles(const std::filesystem::path& dataset);
 
-  // Call before an image file is read, with its entries and its sources in the dataset. True if
-  // neither has changed since confirm().
+  // Whether the image file, its labels and its `sources` in the dataset are as the last update
+  // saved them. Also calls look_at(), so call it before the file is read.
   bool is_unchanged(std::span<const LabelledFile> entries, const LabelRule& rule,
                     const Sources& sources);
-  // The same if the dataset does not have the file.
+  // Records the size, times and labels of an image file for confirm(). Call before it is read.
   void look_at(std::span<const LabelledFile> entries, const LabelRule& rule);
-  // The file, as one of those found it, gives exactly these sources.
+  // Records that `file`, in the state that look_at() saw, yields exactly `sources`.
   void confirm(const std::string& file, const Sources& sources);
-  // Writes what was confirmed. Errc::io.
+  // Replaces NAME.checked by the records of confirm(). Errc::io.
   void save() const;
 
  private:
   const std::filesystem::path path_;
   std::unordered_set<std::string> before_;
-  std::map<std::string, std::string> states_;  // by file
+  std::map<std::string, std::string> states_;  // a digest of each file's state, by its name
   std::string confirmed_;
 };
 

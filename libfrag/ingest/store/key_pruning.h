@@ -14,7 +14,7 @@ namespace frag {
 void plan_key_pruning(const std::filesystem::path& dataset, const std::string& mark,
                       const std::vector<std::string>& hashes);
 
-// Does what was planned, except for the hashes that the dataset still uses. Errc::io.
+// Removes the hashes of plan_key_pruning() from the key, unless the dataset uses them. Errc::io.
 void finish_key_pruning(const std::filesystem::path& dataset);
 
 }  // namespace frag

@@ -10,7 +10,7 @@
 
 namespace frag {
 
-// Errc::unavailable if the folder of `old` has another version by now.
+// Throws Errc::unavailable if another command has changed the dataset since `old` was opened.
 void require_newest(const DatasetFolder& old);
 
 // Replaces `old` by `tables`, whose parent it must be and whose shards must be in its folder, and
@@ -19,17 +19,18 @@ void require_newest(const DatasetFolder& old);
 // require_newest(); Errc::io.
 std::string publish_version(const DatasetFolder& old, const Tables& tables,
                             std::optional<double> keep_days, const Marks& withdrawn = {});
-// The same for a version that the dataset had before.
+// Makes `files`, an earlier version, the current one. Keeps `old` for `keep_days`; nullopt: deletes
+// all kept versions instead.
 void publish_version(const DatasetFolder& old, const MetadataFiles& files,
                      std::optional<double> keep_days);
 
-// Gives the version `old` other groups, splits or order, in place. It keeps its parent and its
-// marks, so undoing the change restores its id. Only for a dataset that is not published. Returns
-// the id.
+// Rewrites the version `old` in place with other groups, splits or order, and returns its id. It
+// keeps its parent and withdrawal marks, so undoing the change restores the old id. Only for a
+// dataset that is not published to others.
 std::string amend_version(const DatasetFolder& old, Tables& tables);
 
-// How long `old` is kept when a new split gives it `tables`. nullopt if names of groups disappear
-// that are not part of their source's name: they may be names of patients.
+// The days to keep `old` after a new split replaces it by `tables`: the default, or nullopt (do not
+// keep) if a group name vanishes that is not part of its source's name, as it may name a patient.
 std::optional<double> keep_days_of_split(const DatasetFolder& old, const Tables& tables);
 
 }  // namespace frag
