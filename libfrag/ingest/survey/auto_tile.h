@@ -15,9 +15,8 @@ namespace frag {
 
 struct SettledRecipe {
   Recipe recipe;
-  std::string reason{};  // for its tile; empty if the user gave a number
-  bool is_forced =
-      false;  // a few small images make the tile less than half of what the others allow
+  std::string reason{};    // why this tile size was chosen; empty if the user gave a number
+  bool is_forced = false;  // a few small images have forced the tile below half its usual size
 
   // Puts "tile auto is 64 px: REASON" first in `notes`, if there is a reason.
   template <class Note>
@@ -27,12 +26,13 @@ struct SettledRecipe {
   }
 };
 
-// The recipe for the surveyed images; equal images give equal tiles. Errc::usage if the recipe's
-// other keys do not allow the tile.
+// Returns `asked` with a tile size for "auto" that suits the surveyed images; equal images give
+// equal tiles. Errc::usage if the recipe's other keys do not allow that tile.
 SettledRecipe settle_recipe(const AskedRecipe& asked, const Survey& survey);
-// The same for sources of one size.
+// Returns `asked` with a tile size for "auto" that suits sources of `width` x `height` pixels.
 SettledRecipe settle_recipe(const AskedRecipe& asked, std::int64_t width, std::int64_t height);
-// Surveys `images` only if needed. If `grown` is a dataset, "auto" is its tile.
+// Returns `asked` with a size for the tile "auto": that of the dataset `grown` if it exists, or
+// else one that suits a survey of `images`.
 SettledRecipe settle_recipe(const AskedRecipe& asked, const std::filesystem::path& images,
                             const std::filesystem::path& grown = {});
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which classes of masks or outlines get fragments with a tile. Reads the labels, not the pixels.
+// Tells which classes of masks or annotations get fragments at a tile size. Reads only the labels.
 #pragma once
 
 #include <cstddef>
@@ -12,13 +12,13 @@
 namespace frag {
 
 struct ClassYield {
-  std::size_t served = 0;            // classes that get fragments
-  std::vector<std::string> without;  // classes that get none
-  std::vector<std::string> scarce;   // classes that get none in most sources that have them
+  std::size_t served = 0;            // the number of classes that get fragments
+  std::vector<std::string> without;  // classes that get no fragment at all
+  std::vector<std::string> scarce;   // classes with fragments in under half of their sources
 };
 
-// Counts the fragments of the recipe's first angle, before min_detail and min_foreground, on all
-// cores. Sources with unusable labels do not count; the cut reports them.
+// Finds which classes get fragments at the recipe's tile and first angle, ignoring min_detail and
+// min_foreground, on all cores. Skips sources with unusable labels; the cut reports them.
 ClassYield yield_of_classes(const Survey& survey, Recipe recipe);
 
 }  // namespace frag

@@ -12,19 +12,19 @@
 
 namespace frag {
 
-// Removes them from `names`, the sorted paths of the images in `folder`. Returns a proposal for the
-// key `exclude` for each kind. No folder that is named like one of `classes` is removed.
-// Adds to `doubts` if a kind cannot be told from images by its names.
+// Removes masks, thumbnails and system files from `names`, the sorted paths of the images in
+// `folder`, and returns an `exclude` proposal for each kind. Folders named like one of `classes`
+// stay. Adds a note to `doubts` for a kind that its names do not separate from real images.
 std::vector<Proposal> remove_companions(const std::filesystem::path& folder,
                                         std::vector<std::string>& names,
                                         const std::vector<std::string>& classes,
                                         std::vector<std::string>& doubts);
 
-// The same for images that need no labels. It leaves the masks, and also removes the pictures that
-// Cellpose saves beside an image.
+// Removes thumbnails, previews, system files and Cellpose's outputs from `names`, the sorted paths
+// of unlabelled images in `folder`. Other masks stay.
 void remove_by_products(const std::filesystem::path& folder, std::vector<std::string>& names);
 
-// Whether one of those doubts has that file as its example.
+// Whether `doubt`, a note from remove_companions(), names `file` as its example.
 inline bool is_doubt_about(const std::string& doubt, const std::string& file) {
   return doubt.starts_with("files like " + file + " are ");
 }

@@ -11,22 +11,21 @@
 
 namespace frag {
 
-// An expression for the folders and kinds of files among `all` of which none is `kept`. Files that
-// only their own names tell from kept ones stay. Both lists are sorted. The evidence is `why` with
-// the number of files and some of them; nullopt if there are none.
+// Proposes an `exclude` for the folders and kinds of files in `all` that have no file in `kept`;
+// both are sorted. Files that differ from kept ones only by their own names stay. The evidence is
+// `why` with a count and examples. Returns nullopt if nothing can be excluded.
 std::optional<Proposal> exclusion_beyond(const std::vector<std::string>& all,
                                          const std::vector<std::string>& kept,
                                          const std::string& why);
 
-// Gives a reading of folders or of an expression the option that leaves out all files of `all`
-// but those of `images` that share a class with another. It loses its value if under two classes
-// remain.
+// Adds an `exclude` to `reading`, a `labels` proposal by folders or paths, so that of `all` only
+// those `images` stay whose class has at least two. Clears its value if under two classes remain.
 void exclude_unmatched(const std::vector<std::string>& all, const std::vector<std::string>& images,
                        Proposal& reading);
-// The rule of such a reading.
+// The regular expression of a `labels` proposal: its value, or the one that "folder" stands for.
 std::string expression_of_reading(const Proposal& reading);
 
-// One proposal with the effect of all. There is at least one.
+// Merges `exclude` proposals into one that excludes all their files. `parts` must not be empty.
 Proposal joined_exclusion(const std::vector<Proposal>& parts);
 
 }  // namespace frag

@@ -14,21 +14,21 @@
 namespace frag {
 
 struct FolderLevels {
-  // For the key `labels`: none if there is no level of classes, two if that is ambiguous.
+  // Proposals for `labels`: none if no level of folders has classes, two if that is ambiguous.
   std::vector<Proposal> readings;
-  std::string doubt;                 // about a reading that is possible, but unlikely
-  std::vector<std::string> splits;   // as datasets name them, sorted
-  std::vector<Proposal> unlabelled;  // for the key `exclude`: folders without the classes
-  bool are_counted = false;          // the classes of the first reading are like day1 and day2
+  std::string doubt;                 // a note on another, unlikely level of classes; may be empty
+  std::vector<std::string> splits;   // the splits that folders name, in standard spelling; sorted
+  std::vector<Proposal> unlabelled;  // `exclude` proposals for splits without class folders
+  bool are_counted = false;  // the first reading's classes differ only by a counter: day1, day2
 };
 
-// As split_named(), but also of a name with other words, such as "seg_train".
+// The split that a folder's name means, also among other words: "train" for "seg_train".
 std::optional<std::string> split_of_folder(const std::string& name);
-// An expression for such folders, which captures their split.
+// A regular expression that matches the names of these split folders, with a capture `split`.
 std::string capture_of_splits(const std::set<std::string>& folders);
 
-// `names` are the sorted paths of the images. If any `classes` are given, only a level with one of
-// them can have the classes. Without `takes_splits`, folders of splits mean nothing.
+// Finds the levels of classes and splits in `names`, the sorted paths of the images. Known
+// `classes` select the level that has one of them. Without `takes_splits`, no split is proposed.
 FolderLevels find_folder_levels(const std::vector<std::string>& names,
                                 const std::vector<std::string>& classes = {},
                                 bool takes_splits = true);

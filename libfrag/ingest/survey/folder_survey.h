@@ -18,28 +18,29 @@
 
 namespace frag {
 
-// Moves those keys out of `keys` that the survey can complete.
+// Removes from `keys` and returns the keys of labels that the survey must complete, such as a
+// pattern of masks. Returns none if the stated labels need no survey.
 std::vector<KeyText> take_open_keys(const std::filesystem::path& recipe, std::vector<KeyText>& keys,
                                     MaskSearch masks);
 
 struct SurveyScope {
-  std::optional<PixelScope> pixels{};  // absent: only the layout
-  std::vector<std::string> classes{};  // if they are known
+  std::optional<PixelScope> pixels{};  // nullopt: survey only the layout, and not the pixels
+  std::vector<std::string> classes{};  // the names of the classes, if they are known in advance
   LabelScope labels{};
-  std::optional<UnusedScope> unused{};  // absent: what the labels leave unused is no question
+  std::optional<UnusedScope> unused{};  // nullopt: do not ask about unused splits or specimens
 };
 
-// Proposes no key that `asked` states. Errors as walk_folder().
+// Surveys `images` and proposes the recipe keys that `asked` leaves open. Errors as walk_folder().
 FolderSurvey survey_folder(const std::filesystem::path& images, const AskedRecipe& asked,
                            const SurveyScope& scope = {});
 
-// The names of all images in a folder without classes, whatever labels `asked` states. As with
-// classes, masks and thumbnails are left out, and `notes` gets the evidence. Errors as above.
+// Lists the images of a folder without masks and thumbnails, whatever labels `asked` states.
+// `notes` gets what was left out, and why. Errors as walk_folder().
 std::vector<std::string> unlabelled_images(const std::filesystem::path& images,
                                            const AskedRecipe& asked,
                                            std::vector<std::string>& notes);
 
-// A recipe as the end of a command: " --recipe r.toml --tile 64".
+// Spells a recipe file and keys as options for a shell: " --recipe r.toml --tile 64".
 std::string options_text(const std::filesystem::path& recipe, std::span<const KeyText> keys);
 
 }  // namespace frag

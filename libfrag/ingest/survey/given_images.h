@@ -14,23 +14,23 @@ namespace frag {
 
 bool is_image_archive(const std::filesystem::path& place);
 
-// The file that `labels` names, or the folders of a pattern before its first field. Empty if it is
-// no relative path.
+// The path with which a value of --labels begins: a whole file name, or the folders of a pattern
+// before its first {field}. Empty if the value is no relative path.
 std::string fixed_part_of_labels(const std::string& labels);
 
 class GivenImages {
  public:
-  // Errors as unpack_archive().
+  // Uses the folder `place`, or unpacks that archive temporarily. Errors as unpack_archive().
   explicit GivenImages(const std::filesystem::path& place);
-  // For a change of that dataset, whose labels tell the top folder. Errors also as DatasetFolder.
+  // For an update: also enters an archive's top folder by the labels of `dataset`, which it opens.
   GivenImages(const std::filesystem::path& place, const std::filesystem::path& dataset);
 
   const std::filesystem::path& folder() const { return folder_; }
   bool is_unpacked() const { return unpacked_.has_value(); }
   const std::vector<std::string>& notes() const { return notes_; }
 
-  // An archive often has all in one top folder. If only that has the file or folder with which
-  // `labels` begins, it becomes the folder of images. `labels` is as --labels takes it.
+  // Makes an archive's single top folder the folder of images, if only that has the path with which
+  // `labels`, a value of --labels, begins.
   void enter_top_folder(const std::string& labels);
 
  private:

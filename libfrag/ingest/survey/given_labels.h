@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The files that --labels and --table name. Their paths count from the folder of images, but a
-// shell completes them from the current folder. Both are accepted. Any thread.
+// Resolves the files that --labels and --table name. Their paths are relative to the folder of
+// images, but a shell completes them from the current folder, so both are accepted. Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -14,17 +14,16 @@
 
 namespace frag {
 
-// Rewrites such a key if only the current folder has that file, or the folder with which that
-// pattern begins. Returns a note if both have one and they differ; the images' one is used then.
-// It may enter the top folder of an archive. For a table of images, it calls add_keys_of_table().
-// Errors as those two functions.
+// Rewrites the paths of `labels`, `table` and `region` in `keys` that exist only from the current
+// folder. If the folder of images has another file there, that wins, and a note is returned. May
+// enter an archive's top folder. Adds the keys of a table of images; errors as add_keys_of_table().
 std::vector<std::string> settle_labels(std::vector<KeyText>& keys,
                                        const std::filesystem::path& recipe, GivenImages& images);
 
-// If `table` does not exist, it writes a blank one for `images` there, and throws Errc::not_found.
+// Throws Errc::not_found if `table` is missing; for a .csv, first writes a blank one for `images`.
 void require_table(const std::filesystem::path& table, const std::filesystem::path& images);
 
-// survey_masks() for those in the table that `scope` states. Errors as scan_sources().
+// Proposes the classes of the masks that the stated table lists. Errors as scan_sources().
 FolderSurvey survey_masks_of_table(const std::filesystem::path& images, const LabelScope& scope);
 
 }  // namespace frag

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A place besides the names of folders from which images may get their classes, and the searches
-// for them. All take the sorted names of a folder's images. Thread-safe.
+// Searches a folder for masks, annotations and tables that may give its images their classes. All
+// searches take the sorted names of the folder's images. Thread-safe.
 #pragma once
 
 #include <cmath>
@@ -21,72 +21,74 @@ struct LabelSource {
 
   Kind kind = masks;
   std::string labels;  // as --labels takes it
-  // Sorted. For a table, the label of an image is its class.
+  // Each image with its file of labels, or with its class if the source is a table. Sorted.
   std::vector<LabelledPair> pairs;
-  std::vector<Proposal> needs{};  // further keys without which it is misread
-  int doubts = 0;                 // signs that it is not what the user means
-  bool is_sure = true;            // it is what it seems, and can be taken without asking
-  bool names_classes = true;      // the title of a table's column means a class, not a property
+  std::vector<Proposal> needs{};  // further recipe keys that are needed to read it correctly
+  int doubts = 0;                 // the number of signs that it is not what the user means
+  bool is_sure = true;            // it can be used without asking the user
+  bool names_classes = true;      // the title of the table's column means a class, not a property
   bool states_splits = false;
-  bool joins_images = false;        // a table puts some of them into one group
-  std::string problem{};            // why its files cannot be used
-  std::set<std::string> classes{};  // of some outlines
-  bool has_lone_class = false;      // a table gives it to only one image
+  bool joins_images = false;        // the table puts several images into one group
+  std::string problem{};            // why its files cannot be used; empty if they can
+  std::set<std::string> classes{};  // for annotations: the classes in the files that were read
+  bool has_lone_class = false;      // the table gives some class to only one image
   bool is_constant = false;         // all its masks are alike
 
   double weight() const { return static_cast<double>(pairs.size()) / std::pow(4.0, doubts); }
 };
 
 std::string evidence_of_source(const LabelSource& source);
-// For the key `expression`, if all its images lie in folders of at least two splits.
+// Proposes an `expression` for the splits if all images of `source` lie in folders of splits, and
+// there are at least two splits.
 std::optional<Proposal> splits_of_source(const LabelSource& source);
 
-// `more` are further files that may be masks. With `trusts_names`, a file that is called a mask is
-// one, whatever it shows.
+// Finds the sets of masks among `images` and the further files `more`. With `trusts_names`, a file
+// that is named like a mask counts as one, whatever it shows.
 std::vector<LabelSource> find_masks(const std::filesystem::path& folder,
                                     const std::vector<std::string>& images,
                                     const std::vector<std::string>& more = {},
                                     bool trusts_names = false);
-// Replaces sets of masks that each show one class by their union. If they may also be alternatives,
-// it adds the union as a rival, and likewise the reading that one is the region of another.
+// Replaces sets of masks that each show one class by their union. If the sets may be alternatives,
+// it adds the union as one more source, and also one in which a set is the valid region of another.
 void join_class_masks(const std::filesystem::path& folder, std::vector<LabelSource>& sources);
-// The words by which the patterns of such a union differ.
+// The class names in a pattern "a|b" of one mask per class: the words in which its parts differ.
 std::vector<std::string> classes_in_patterns(const std::string& joined);
 
-// Those of `images` that the sure ones among `sources` take for masks, sorted.
+// Returns those `images` that are masks of a source with `is_sure`, sorted.
 std::vector<std::string> masks_among(const std::vector<std::string>& images,
                                      const std::vector<LabelSource>& sources);
 
-// `files` are all files of the folder. Annotations that cannot be used give a source with a
-// problem. Those `of_objects` need no class.
+// Finds the sets of annotations of `images` among `files`, all files of the folder. Unusable ones
+// give a source with a problem. With `of_objects`, annotations need no class.
 std::vector<LabelSource> find_outlines(const std::filesystem::path& folder,
                                        const std::vector<std::string>& images,
                                        const std::vector<std::string>& files,
                                        bool of_objects = false);
 
-// `columns` as --columns, if the user has given it.
+// Finds the tables in `files` that give `images` classes. `columns` is the user's --columns, or "".
 std::vector<LabelSource> find_tables(const std::filesystem::path& folder,
                                      const std::vector<std::string>& images,
                                      const std::vector<std::string>& files,
                                      const std::string& columns, bool all_links);
 
-// For the key `columns`, if several columns of this table spell the names of the images together.
+// Proposes `columns` if several columns of `table` together spell the names of the images.
 std::optional<Proposal> spelled_paths(const std::filesystem::path& folder,
                                       const std::vector<std::string>& images,
                                       const std::string& table);
 
 // What tables say about the images besides their classes. Texts are empty if none says it.
 struct TableFindings {
-  std::string specimens{}, splits{};  // as "a.csv gives the images a split"
-  bool is_sure = false;               // the title of that column means specimens
-  std::string of_groups{};            // a table that --groups can read
-  std::vector<std::string> groups{};  // in that table, by image; empty if it has no row
+  std::string specimens{}, splits{};  // for messages, as "a.csv gives the images a split"
+  bool is_sure = false;               // the title of the column of specimens clearly says so
+  std::string of_groups{};            // the name of a table that --groups can read
+  std::vector<std::string> groups{};  // each image's group in `of_groups`; empty without a row
   std::string unread{};               // the error of a table that cannot be read
-  bool unread_has_groups = false;     // its header has a column of specimens
+  bool unread_has_groups = false;     // that unreadable table has a column of specimens
   std::vector<LabelSource> sources{};
 };
 
-// The images have these `classes`. It passes over the tables that libfrag writes.
+// Searches the tables in `files`, except those that libfrag writes, for the specimens and splits of
+// `images`. `classes` are the classes that the images already have.
 TableFindings examine_tables(const std::filesystem::path& folder,
                              const std::vector<std::string>& images,
                              const std::vector<std::string>& files,

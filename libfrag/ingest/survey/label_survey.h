@@ -17,19 +17,20 @@ namespace frag {
 class LabelSurvey {
  public:
   // `files` are all files of the folder, and `images` those that can be sources; both are sorted.
-  // All arguments must outlive it.
+  // All arguments must outlive this object.
   LabelSurvey(const std::filesystem::path& folder, const std::vector<std::string>& files,
               const std::vector<std::string>& images, const AskedRecipe& asked,
               const LabelScope& scope);
 
-  // The keys that the masks or outlines of the scope's `labels` need.
+  // Proposes the further keys, such as `values`, that the stated masks or annotations need.
   FolderSurvey complete_stated() const;
-  // The same as answers to a question; none if they do not work.
+  // The stated `labels` as answers to a question, with the keys they need; none if unusable.
   std::vector<Proposal> readings_of_stated() const;
 
-  // Those of the images that are masks, sorted.
+  // Searches for masks, annotations and tables. Returns the images that are masks, sorted.
   std::vector<std::string> search();
-  // After search(). If the folders are the classes, it has no proposal and no problem.
+  // Chooses between `folders` and the labels that search() has found: returns proposals, or a
+  // problem with its readings. Both are empty if the folders are the classes.
   FolderSurvey weigh(const FolderClasses& folders);
 
  private:
@@ -49,9 +50,9 @@ class LabelSurvey {
   const AskedRecipe& asked_;
   const LabelScope& scope_;
   const Recipe recipe_;
-  std::vector<std::string> images_;  // without further channels, and the maps of predict
+  std::vector<std::string> images_;  // without further channels of a field and outputs of predict
   std::vector<LabelSource> sources_;
-  std::vector<LabelSource> unread_;  // those with a problem
+  std::vector<LabelSource> unread_;  // labels that were found but cannot be used
 };
 
 }  // namespace frag

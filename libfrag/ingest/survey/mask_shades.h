@@ -11,10 +11,10 @@
 
 namespace frag {
 
-// The flat colours, if the masks are copies of their images with phases painted over them.
+// Returns the flat colours painted over the images, if the masks are such overlays; else none.
 std::vector<MaskColour> paints_over_image(const MaskCensus& census);
 
-// If JPEG or scaling has blurred a few values: each of them, with the range that stands for it.
+// If JPEG or scaling has blurred a few mask values, returns each with its range for --values.
 std::vector<std::pair<MaskColour, std::string>> blurred_values(const MaskCensus& census);
 
 }  // namespace frag

@@ -10,7 +10,7 @@
 
 namespace frag {
 
-// Proposes `values`, `rest` and `blank`, unless `scope` states them.
+// Reads `masks`, and proposes `values`, `rest` and `blank` unless `scope` states them, or asks.
 FolderSurvey survey_masks(const std::filesystem::path& folder, const LabelSource& masks,
                           const LabelScope& scope);
 

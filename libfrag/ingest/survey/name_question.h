@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// If only the names of the files can have the classes, the user is asked which part it is. A pure
-// function.
+// Builds the question which part of the file names is the class, if nothing else gives one. Pure.
 #pragma once
 
 #include <string>
@@ -12,11 +11,11 @@
 namespace frag {
 
 struct NameQuestion {
-  std::string text;                // with three names, divided into their parts
-  std::vector<Proposal> readings;  // none if no part divides the images into classes
+  std::string text;  // the question, with three example names divided into their parts
+  std::vector<Proposal> readings;  // the answers; none if no part divides the images into classes
 };
 
-// No reading has a class of one image.
+// Builds the question which part of the names is the class. No answer has a class of one image.
 NameQuestion ask_about_names(const std::vector<std::string>& images);
 
 }  // namespace frag

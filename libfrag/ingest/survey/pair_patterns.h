@@ -8,7 +8,7 @@
 
 namespace frag {
 
-// The patterns (dataset/recipe/label_pattern.h) that give `label` for `image`, the plainest first.
+// Returns the patterns for --labels that map the path `image` to `label`, the simplest first.
 std::vector<std::string> patterns_between(const std::string& image, const std::string& label);
 
 }  // namespace frag

@@ -24,7 +24,8 @@ struct Pairing {
 
 using PairFits = std::function<bool(const LabelledPair&)>;
 
-// `images` and `labels` are sorted, and may have the same files. No pairing is a part of another.
+// Finds patterns that map `images` to `labels`, such that most checked pairs pass `fits`. Both
+// lists are sorted and may overlap. No result's pairs are a subset of another's.
 std::vector<Pairing> find_pairings(const std::vector<std::string>& images,
                                    const std::vector<std::string>& labels, const PairFits& fits);
 

@@ -14,10 +14,10 @@
 
 namespace frag {
 
-// For each source, the first source of its part. So equal divisions are equal vectors.
+// For each source, the index of the first source of its part. Equal divisions are equal vectors.
 using Partition = std::vector<std::uint32_t>;
 
-// Sources with equal key_of(source) are one part.
+// Partitions the indices below `sources`, so that those with equal key_of(index) are one part.
 template <class KeyOf>
 Partition partition_by(std::size_t sources, const KeyOf& key_of) {
   using Key = decltype(key_of(0U));
@@ -39,9 +39,9 @@ std::size_t count_parts(const Partition& parts);
 // Pairs each source with the first one of its part, for unite_groups().
 std::vector<SourcePair> pairs_of(const Partition& parts);
 
-// Sources share a part if they do in both.
+// The partition in which sources share a part only if they do in both `one` and `other`.
 Partition intersected(const Partition& one, const Partition& other);
-// Sources share a part if a chain of parts of either connects them.
+// The partition that merges all parts of `one` and `other` that share a source, transitively.
 Partition united(const Partition& one, const Partition& other);
 // Whether each part of `fine` lies within one of `coarse`.
 bool refines(const Partition& fine, const Partition& coarse);

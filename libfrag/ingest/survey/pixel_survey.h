@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Proposes the keys `channels`, `dyes`, `range`, `contrast` and `field` from some of the images.
-// Thread-safe.
+// Proposes `channels`, `dyes`, `range`, `contrast` and `field` from sampled images. Thread-safe.
 #pragma once
 
 #include <vector>
@@ -13,12 +12,12 @@
 namespace frag {
 
 struct PixelScope {
-  std::size_t images = 64;   // that are read
-  bool blends_dyes = false;  // fragments may have at most three channels
-  bool stretches = false;    // the levels tell nothing, so each image may get its own contrast
+  std::size_t images = 64;   // the most images to read
+  bool blends_dyes = false;  // propose to blend the dyes if there are more than three channels
+  bool stretches = false;    // brightness tells nothing, so each image may get its own contrast
 };
 
-// Proposes no key that `asked` states. Images that cannot be read say nothing.
+// Proposes the pixel keys that `asked` leaves open, from a sample of the readable `files`.
 std::vector<Proposal> survey_pixels(const std::vector<LabelledFile>& files,
                                     const AskedRecipe& asked, const PixelScope& scope);
 

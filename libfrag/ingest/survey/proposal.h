@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the parts of a survey share. Values and pure functions.
+// The proposals that the parts of a survey make, and their shared helpers. Pure functions.
 #pragma once
 
 #include <algorithm>
@@ -17,14 +17,14 @@
 
 namespace frag {
 
-// A line of a recipe.
+// A value that the survey proposes for a key of the recipe, with its evidence for the user.
 struct Proposal {
   std::string key;
   std::string value;  // as on a command line
   std::string evidence;
-  std::vector<std::pair<std::string, std::string>> more{};  // options that a reading needs too
+  std::vector<std::pair<std::string, std::string>> more{};  // further keys and values it needs
 
-  // Without the further options that `command` has already.
+  // The proposal as an answer to a question, without those of `more` that `command` already has.
   Notice::Answer answer(std::string_view command = "") const {
     Notice::Answer all{evidence, {{key, value}}};
     for (const auto& [name, word] : more) all.settings.push_back({name, word});
@@ -48,7 +48,7 @@ struct Proposal {
   }
 };
 
-// A regular expression for exactly this text. People can read it, unlike that of RE2::QuoteMeta().
+// A regular expression for exactly `text`. It is more readable than that of RE2::QuoteMeta().
 inline std::string literal_expression(std::string_view text) {
   constexpr std::string_view kSpecial = R"(\^$.|?*+()[]{})";
   std::string expression;
@@ -59,7 +59,7 @@ inline std::string literal_expression(std::string_view text) {
   return expression;
 }
 
-// Up to `most` of them, evenly spaced.
+// Returns up to `most` evenly spaced items of `all`.
 template <class Item>
 std::vector<Item> evenly_chosen(const std::vector<Item>& all, std::size_t most) {
   const std::size_t count = std::min(most, all.size());
@@ -69,7 +69,7 @@ std::vector<Item> evenly_chosen(const std::vector<Item>& all, std::size_t most) 
   return chosen;
 }
 
-// Up to `most` of them: equally many for each key_of(item), but not above `of_each`.
+// A stratified sample of up to `most` items: equally many per key_of(item), at most `of_each`.
 template <class Item, class KeyOf>
 std::vector<Item> chosen_from_each(const std::vector<Item>& all, std::size_t most,
                                    const KeyOf& key_of, std::size_t of_each = SIZE_MAX) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The table of images as a plan shows it to the user. Any thread.
+// Prepares the table of images that a plan shows to the user or writes. Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -13,18 +13,18 @@
 
 namespace frag {
 
-// The specimen of a source; nullopt if that is not known. Throws Error if it is not used.
+// Returns the specimen of a source, or nullopt if unknown. Throws Error if the source is not used.
 using SpecimenOf = std::function<std::optional<std::string>(const ExaminedSource&)>;
 
-// The scan of `survey` with all that is known by now. A file gets a row for each page if those
-// differ, and a file that gives no source is left out.
+// Returns the scan of `survey` with each file's class, specimen and split filled in. A file gets a
+// row per page if its pages differ in these, and is marked as not used if it gives no source.
 SourceScan completed_rows(const Survey& survey, const SpecimenOf& specimen_of);
 
-// "a/1.png: class a, specimen p3" for a few rows from all over the table.
+// A few used rows from all over the table, as path and summary: "a/1.png", "class a, specimen p3".
 std::vector<std::pair<std::string, std::string>> some_rows(const ImageCells& cells);
 
-// Writes kImageTable into `folder`, and beside it the recipe that has filled it. Returns how to
-// give them back. Errc::usage if another table is there, since a person may have edited it.
+// Writes `cells` as kImageTable into `folder`, with the recipe's rule as rule.toml. Returns advice
+// on passing them back. Errc::usage if either exists and differs: a person may have edited it.
 std::string write_table(const std::filesystem::path& folder, const ImageCells& cells,
                         Recipe recipe);
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The names that a data set gives to the numbers in its masks, as nnU-Net's dataset.json does.
-// Thread-safe.
+// Reads the class names that nnU-Net's dataset.json gives to the numbers in masks. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -11,11 +10,11 @@
 
 namespace frag {
 
-// Of the pixels that have no label.
+// nnU-Net's name for the mask value of unlabelled pixels.
 inline constexpr const char* kIgnoredLabel = "ignore";
 
-// By number, from such a file in the folder of `mask` or one of the two above it. Empty if there is
-// none. A region of several numbers names none of them.
+// Returns the class name of each mask value, from a dataset.json in the folder of `mask` or one of
+// the two above it; empty if there is none. Names that stand for several values are skipped.
 std::map<std::uint32_t, std::string> stated_classes(const std::filesystem::path& mask);
 
 }  // namespace frag

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A published folder has figures, logos and results next to its images. Thread-safe.
+// Finds the figures, logos and results that lie among the images of published data. Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -9,8 +9,8 @@
 
 namespace frag {
 
-// `names` (sorted) without the folders that are called figures, or that hold plots while the others
-// do not, and without what lies next to the one folder that has all classes.
+// Returns the sorted `names` without folders that are named like figures or that alone hold plots,
+// and without the files next to a single folder that contains all classes.
 std::vector<std::string> without_strays(const std::filesystem::path& folder,
                                         const std::vector<std::string>& names);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a survey of a folder is asked about labels, and what it answers. Values.
+// The request for the survey of a folder's labels, and the survey's result. Values.
 #pragma once
 
 #include <cstdint>
@@ -22,14 +22,14 @@ enum class MaskSearch {
 // How the survey looks for labels besides the names of folders.
 struct LabelScope {
   MaskSearch masks = MaskSearch::without_classes;
-  // Keys that make no recipe yet, such as masks without their values; see take_open_keys().
+  // Stated keys that the survey must complete, such as masks without values; see take_open_keys().
   std::vector<KeyText> stated{};
-  bool trains = false;  // readings are commands of `auto`, which needs two classes
+  bool trains = false;  // the survey is for `auto`: it needs two classes, and offers its options
   bool only_folders = false;
-  std::size_t most_masks = SIZE_MAX;  // whose values are read
+  std::size_t most_masks = SIZE_MAX;  // the most masks to read for their values
 
   bool states(std::string_view key) const;
-  std::string value_of(std::string_view key) const;  // empty if it is not stated
+  std::string value_of(std::string_view key) const;  // the last value in `stated`; "" if none
   bool wants_masks() const { return states("values") || states("blank"); }
   bool wants_objects() const { return value_of("objects") == "true"; }
   bool wants_regions() const {
@@ -40,15 +40,15 @@ struct LabelScope {
 struct FolderSurvey {
   std::vector<Proposal> proposals;  // at most one for each key
   std::vector<std::string> notes;
-  std::string problem;             // what is unclear; empty if nothing is
-  std::vector<Proposal> readings;  // what the user can then choose from
-  bool has_other_labels = false;   // the proposals or readings are not those of folders alone
-  bool leaves_folders = false;     // and the folders would have given classes
+  std::string problem;             // what is unclear about the labels; empty if nothing is
+  std::vector<Proposal> readings;  // the answers to `problem` that the user can choose from
+  bool has_other_labels = false;   // the proposals or readings use other labels than the folders
+  bool leaves_folders = false;     // other labels won although the folders would have given classes
   bool lacks_masks = false;        // the problem is that MaskSearch::always has found none
 
   std::vector<KeyText> keys() const;
-  // Errc::bad_input if there is a problem (Errc::usage if it lacks masks), as a question with an
-  // answer for each reading. None repeats an option that is `given`, as in " --tile 8".
+  // Throws `problem`, if any, as a question with an answer per reading: Errc::bad_input, or
+  // Errc::usage if `lacks_masks`. No answer repeats an option in `given`, such as " --tile 8".
   void require_clear(const std::string& given, const std::string& command = {}) const;
 };
 

@@ -20,41 +20,41 @@ struct FolderRequest {
   std::filesystem::path images;  // a folder or an archive
   std::filesystem::path recipe{};
   std::vector<KeyText> keys{};
-  std::vector<KeyText> defaults{};  // for the keys that neither those nor a table of images state
-  std::optional<SurveyScope> scope{};  // absent: the recipe is taken literally
-  // A dataset that the images join. It keeps what the survey of its first images has chosen.
+  std::vector<KeyText> defaults{};     // for keys that neither `keys` nor a table of images states
+  std::optional<SurveyScope> scope{};  // nullopt: no survey; the recipe is taken literally
+  // An existing dataset that the images join, if any. The keys that its survey chose are kept.
   std::filesystem::path dataset{};
-  std::string command{};  // of `auto`, which the answers to a question complete
+  std::string command{};  // the command line of `auto`, to which an answer adds options; or empty
 };
 
-// For a plan, `request.dataset` is empty. Errc::usage if an archive is to be used in place.
+// The survey request for a cut or a plan. Errc::usage if an archive is to be used in place.
 FolderRequest folder_request_of(const CutRequest& request);
 
-// What a survey would now choose or ask for the images of a dataset with the recipe `its`, for
-// example because a table of patients has joined them. Errors as survey_folder().
+// Returns notes on what a new survey would choose or ask for the images of a dataset with the
+// recipe `its`, for example after a table of patients was added. Errors as survey_folder().
 std::vector<std::string> notes_on_later_layout(const std::filesystem::path& images,
                                                const Recipe& its, std::span<const KeyText> stated,
                                                const UnusedScope& scope);
 
 class SurveyedFolder {
  public:
-  // Errors as AskedRecipe, GivenImages, survey_folder() and FolderSurvey::require_clear().
+  // Runs the survey. Errors as AskedRecipe, GivenImages, survey_folder() and require_clear().
   explicit SurveyedFolder(const FolderRequest& request);
 
   const std::filesystem::path& images() const { return images_.folder(); }
-  // The user's, with paths that count from images().
+  // The keys that the user has stated, and the request's defaults. Paths are relative to images().
   const std::vector<KeyText>& stated_keys() const { return keys_; }
   const FolderSurvey& survey() const { return survey_; }
-  // The stated keys with all proposals.
+  // The recipe of the stated keys and all proposals of the survey.
   const AskedRecipe& recipe() const { return recipe_; }
   // Whether the labels are masks or annotations whose classes were left to the survey.
   bool has_completed_labels() const { return has_completed_labels_; }
   // Whether any splits in the labels come from the survey, and not from the user.
   bool has_chosen_splits() const;
 
-  // Without the proposals.
+  // Notes on the archive, the labels and the survey. They do not mention the proposals.
   const std::vector<std::string>& notes() const { return notes_; }
-  // Those, after one for each proposal.
+  // Returns a note for each proposal of the survey, followed by notes().
   std::vector<std::string> all_notes() const;
 
  private:

@@ -15,22 +15,23 @@ namespace frag {
 
 struct UnusedScope {
   bool has_groups = false;  // the user has stated the specimens outside the recipe
-  // Tables beside the folder count, and an answer may be --groups. Otherwise all answers are keys
-  // of a recipe.
+  // Also search the tables next to the folder, and offer --groups as an answer. If false, all
+  // answers are keys of a recipe.
   bool is_local = false;
-  bool takes_table = true;  // without a question, if it only adds the specimens
+  bool takes_table = true;  // use a table without asking if it only adds the specimens
 };
 
 struct LabelledFolder {
   const std::filesystem::path& path;
-  const std::vector<std::string>& files;  // all, sorted
+  const std::vector<std::string>& files;  // all files of the folder, sorted
   const AskedRecipe& asked;
   const LabelScope& scope;
-  const Recipe& recipe;                      // with the proposals
-  const std::vector<LabelledFile>& sources;  // by that recipe; at least one
+  const Recipe& recipe;                      // including the survey's proposals
+  const std::vector<LabelledFile>& sources;  // as `recipe` finds them; at least one
 };
 
-// Gives `found` a problem with its readings, or a table as its labels if that only adds specimens.
+// If the labels ignore folders of splits or a table of specimens or splits, sets a problem and its
+// readings in `found`. A table that only adds specimens may be proposed as the labels instead.
 void ask_about_unused(const LabelledFolder& folder, const UnusedScope& scope, FolderSurvey& found);
 
 }  // namespace frag
