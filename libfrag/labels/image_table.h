@@ -16,17 +16,16 @@
 
 namespace frag {
 
-// The titles, and then a row for each source and for each image that is not used. `scan` is that of
-// `images` under `recipe`. Cells are as people should see them.
+// The table of images as text for people: the titles, then a row for each source and for each image
+// that is not used. cells_of_table() builds it from the `scan` of `images` under `recipe`.
 using ImageCells = std::vector<std::vector<std::string>>;
 ImageCells cells_of_table(const SourceScan& scan, const std::filesystem::path& images,
                           const Recipe& recipe);
 
-// With a row for each image in the folder, and empty columns for every kind of label. Errors as
-// walk_folder().
+// A table with a row for each image in `images`, and empty label columns. Errors as walk_folder().
 ImageCells blank_table(const std::filesystem::path& images);
 
-// As CSV that a spreadsheet opens without changing a name.
+// Returns `cells` as CSV. It has a byte-order mark unless it is ASCII, so that Excel reads UTF-8.
 std::string csv_of_table(const ImageCells& cells);
 
 // Adds the keys of a recipe that the table in `file` implies, and that `keys` lack: the kind of its
@@ -34,16 +33,17 @@ std::string csv_of_table(const ImageCells& cells);
 // exactly one kind.
 void add_keys_of_table(const std::filesystem::path& file, std::vector<KeyText>& keys);
 
-// Names those of the table's keys that `recipe` does not follow; else empty.
+// A note on recipe keys that the table of images states but `recipe` overrides; "" if none.
 std::string note_on_other_keys(const SourceScan& scan, const Recipe& recipe);
 
 // All rows of a table of images, whether they are used or not. Errors as parse_label_table().
 std::vector<LabelRow> rows_of_table(const std::filesystem::path& images, const std::string& table);
 
-// Whether the file has the column kNotUsed. False if it cannot be read.
+// Whether `file` is a table of images, as its column kNotUsed shows. False if it cannot be read.
 bool is_table_of_images(const std::filesystem::path& file);
 
-// The last answer to every question about files. It names a table that does not exist yet.
+// The answer "write a table of images" that ends every question about files, with a file name that
+// is still free. With `follows_others`, it begins with "none of these".
 Notice::Answer answer_by_table(bool follows_others = true);
 
 }  // namespace frag

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How much memory pugixml will need for a text. It can be 25 times the text's size, so that a limit
-// on bytes alone does not protect.
+// Estimates the memory that pugixml will need for an XML text. It can be 25 times the text's size,
+// so a limit on bytes alone does not protect.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +13,7 @@ inline constexpr std::size_t kMaxXmlTreeBytes = std::size_t{1} << 30;
 
 class XmlTreeSize {
  public:
-  // Counts the next part of the text.
+  // Adds the memory for the next piece of the XML text to the estimate.
   void add(std::string_view part) {
     for (const char c : part) {
       if (c == ' ' || c == '\n' || c == '\r' || c == '\t' || c == '\0') continue;
