@@ -14,22 +14,22 @@
 
 namespace frag {
 
-// How a class is written.
+// The pixel value and the palette colour with which a class is written.
 struct PaletteEntry {
   std::uint8_t number = 0;
   Colour colour{};
 };
 
-// It holds all pixels in memory.
+// Writes `labels` as a palette PNG, class i as classes[i]. Holds all pixels in memory.
 void write_label_png(const std::filesystem::path& path, const LabelImage& labels,
                      const std::vector<PaletteEntry>& classes);
 
-// A pyramidal OME-TIFF without loss. A scale of 0 means unknown.
+// Writes `labels` as a lossless pyramidal OME-TIFF with a palette. A pixel size of 0 means unknown.
 void write_label_tiff(const std::filesystem::path& path, const LabelImage& labels,
                       const std::vector<PaletteEntry>& classes, const std::string& name,
                       double micrometres_per_pixel);
 
-// The numbers of the objects as a plain TIFF, with 32 bits if 16 are too few.
+// Writes each pixel's object number as a plain TIFF of 16 bits, or of 32 if those are too few.
 void write_numbered_tiff(const std::filesystem::path& path, const ObjectMap& objects,
                          double micrometres_per_pixel);
 

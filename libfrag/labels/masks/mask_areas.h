@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How much of masks each of their values covers. A value.
+// Counts the pixels that each value covers in masks.
 #pragma once
 
 #include <cstdint>
@@ -27,16 +27,16 @@ struct MaskAreas {
   std::map<MaskColour, std::uint64_t> pixels;
   std::uint64_t all = 0;
 
-  // It tells 65,536 values apart, so that a photograph cannot fill the memory.
+  // Counts pixels of `value`. Keeps at most 65,536 values, so a photograph cannot fill the memory.
   void add(MaskColour value, std::uint64_t count);
   void add(std::span<const MaskColour> row);
   void add(const MaskAreas& more);
 
   double share(MaskColour value) const;
-  // 0 if there are no pixels.
+  // The value with the most pixels; 0 if there are none.
   MaskColour commonest() const;
-  // The values that are not `named`, largest first: "0 (91.2 %), #f70605 (8.0 %) and 12 more
-  // (0.8 %)". Empty if there are none.
+  // Lists the values that are not in `named`, largest area first: "0 (91.2 %), #f70605 (8.0 %) and
+  // 12 more (0.8 %)". Empty if there are none.
   std::string text(const MaskValues& named = {}) const;
 };
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads a mask in any format as a LabelMap. Errc::bad_input names the mask. An object belongs to
-// one thread.
+// Reads a mask in any format as a LabelMap. Errc::bad_input names the mask. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,33 +15,33 @@
 
 namespace frag {
 
-// The mask has only the rule's `blank`, so its image has no labels. That is no fault.
+// Thrown for a mask with only the rule's `blank` value: its image is unlabelled, which is no fault.
 struct BlankMask : Error {
   BlankMask() : Error(Errc::bad_input, "nothing is painted in its mask") {}
 };
 
-// Programs that shrink files turn a grey mask into a palette of its few greys, in any order. Tells
-// whether `mask` is such a file, with the help of the values that classes have, if they are known.
+// Whether the greys of the mask's palette are its values, and not the indices: programs that shrink
+// files turn a grey mask into a palette in any order. `named` has the classes' values, if known.
 bool palette_means_greys(MaskPage& mask, const MaskValues& named);
 
 class MaskFile {
  public:
-  // `rule` must outlive it. Errc::bad_input if no page of the mask is for `source`.
+  // Opens the mask's page for `source`, or throws Errc::bad_input. `rule` must outlive this object.
   MaskFile(const std::filesystem::path& path, const MaskedPage& source, const LabelRule& rule);
 
   std::int64_t width() const { return page_.width(); }
   std::int64_t height() const { return page_.height(); }
   bool is_turned() const { return page_.is_turned(); }
-  // The names for the numbers of read().
+  // The name of each class number in the result of read().
   const std::vector<std::string>& classes() const { return classes_; }
 
-  // The raster of `grid` must be the mask. Errc::bad_input lists the mask's values if none of them
-  // is a class; BlankMask. `pixels` is as for LabelMapBuilder.
+  // Reads the classes into the cells of `grid`, whose raster must be the mask, and into `pixels`
+  // unless null. Throws BlankMask, or Errc::bad_input with the mask's values if none is a class.
   LabelMap read(const CellGrid& grid, LabelImage* pixels = nullptr);
-  // After read(): each value of a class that is_ground() is not, at the size of the source. If the
-  // mask repeats its values, each connected piece is an object instead.
+  // After read(): returns an object for each mask value whose class is not background, at the size
+  // of the source. If the mask reuses its values, each connected piece is an object instead.
   ObjectMap read_objects(const CellGrid& grid);
-  // After both: what the user should know.
+  // Warnings for the user from read() and read_objects().
   const std::vector<std::string>& notes() const { return notes_; }
 
  private:
@@ -55,7 +54,7 @@ class MaskFile {
 
   std::string name_;
   const LabelRule& rule_;
-  MaskValues named_;  // of all classes
+  MaskValues named_;  // the values of all classes
   std::vector<std::string> classes_;
   std::uint8_t rest_ = LabelMap::kNone;
   MaskPage page_;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// One page of a mask in any format, as a value for each pixel. Errors are Errc::bad_input. An
-// object belongs to one thread.
+// Reads one page of a mask in any format as values. Errors are Errc::bad_input. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -19,13 +18,13 @@
 
 namespace frag {
 
-// The page of a source in its file.
+// The page of an image whose mask is wanted. It selects the page of the mask.
 struct MaskedPage {
   std::uint32_t page = 0;
-  std::uint32_t pages = 1;  // 0: as many as the mask has
+  std::uint32_t pages = 1;  // of the image; 0: as many as the mask has
   bool is_chosen = false;   // the recipe or a table names this page
   Decoder decoder = kNewestDecoder;
-  std::vector<std::filesystem::path> class_masks{};  // as in LabelledFile
+  std::vector<std::filesystem::path> class_masks{};  // a file per class, if the mask has these
 };
 
 class MaskPage {
@@ -38,28 +37,28 @@ class MaskPage {
 
   std::int64_t width() const { return width_; }
   std::int64_t height() const { return height_; }
-  // Those that are for different pages of the source.
+  // The number of the mask's pages; 1 if its pages are read as channels.
   std::uint32_t pages() const { return pages_; }
   bool is_turned() const { return info_.is_turned; }
   const PageInfo& info() const { return info_; }
   bool is_misread() const { return image_ && image_->is_misread(info_); }
   bool may_be_transparent() const { return info_.has_opacity; }
-  // By index; empty unless it gives indices.
+  // The colour of each index; empty unless read() gives the indices of a palette.
   std::span<const MaskColour> palette() const;
   void use_colours();
-  // Its opacity is a fourth channel even if the other three are empty.
+  // Makes read() take opacity for a fourth channel even if the other three are empty.
   void expect_fourth_channel() { expects_fourth_ = true; }
 
-  // From now on, a folder gives the number of each file, from 1. Returns whether it is a folder.
+  // If the mask is a folder, makes read() number its files from 1, and returns true.
   bool number_files() { return numbers_files_ = !objects_.empty(); }
 
-  // Visits the rows from the top. If the mask has a channel or file per class, a pixel has the
-  // number of its channel, counted from 1; of several, the one that covers least. A folder gives 0
-  // and 255.
+  // Visits the rows from the top. With a channel or file per class, a pixel has its channel's
+  // number from 1; the smallest area wins an overlap. A folder gives 0 and 255, or numbers its
+  // files.
   void read(const VisitRow& visit);
 
-  // After read(), for such a mask: the channels' names, which may be empty, and the share of the
-  // painted pixels that lie in several.
+  // After read() of a mask with a channel or file per class: the channels' names, which may be
+  // empty, and the share of the painted pixels that lie in several channels.
   const std::vector<std::string>& channels() const { return channels_; }
   double overlap() const { return overlap_; }
 
@@ -78,10 +77,10 @@ class MaskPage {
   std::filesystem::path path_;
   Decoder decoder_;
   std::shared_ptr<OpenMask> file_;
-  StoredMask* stored_ = nullptr;  // of file_; if it is null, image_ or objects_ are read
+  StoredMask* stored_ = nullptr;  // owned by file_; if null, image_ or objects_ are read
   std::optional<ImageFile> image_;
   std::vector<std::filesystem::path> objects_;
-  std::vector<std::unique_ptr<MaskPage>> of_classes_;  // null for a missing file
+  std::vector<std::unique_ptr<MaskPage>> of_classes_;  // per class; null for a missing file
   PageInfo info_;                                      // of image_
   std::uint32_t page_ = 0, pages_ = 1;
   bool pages_are_channels_ = false, expects_fourth_ = false, numbers_files_ = false;

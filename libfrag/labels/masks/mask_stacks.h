@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Opens the files of masks. To open a stack is to read the directories of all its pages, so a loop
-// over these pages keeps it open. Thread-safe.
+// Opens mask files. Opening a stack reads the directories of all its pages, so a loop over these
+// pages can keep it open with OpenMaskStacks. Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -15,19 +15,19 @@
 namespace frag {
 
 struct OpenMask {
-  std::unique_ptr<StoredMask> stored;  // if it is null, the file is read as `image`
+  std::unique_ptr<StoredMask> stored;  // null if the file is read as `image`
   std::optional<ImageFile> image;
   std::mutex reading;  // guards `stored`, which only one thread may read at a time
 
   std::uint32_t pages() const { return image ? image->pages() : stored->pages; }
 };
 
-// `as_indices` as in StoredMask::open(). Errors as there, and as ImageFile::from_path().
+// Opens a mask, or reuses an open stack. With `as_indices`, a palette gives indices, not colours.
+// Errors as StoredMask::open() and ImageFile::from_path().
 std::shared_ptr<OpenMask> open_mask_file(const std::filesystem::path& path, Decoder decoder,
                                          bool as_indices);
 
-// While one of these exists in the process, the stacks that were opened last stay open. A file that
-// has changed is opened again.
+// While such an object exists, open_mask_file() caches recent stacks, unless their files change.
 class OpenMaskStacks {
  public:
   OpenMaskStacks();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A mask in a file of NumPy: an array of numbers, or the entry "masks" of Cellpose's NAME_seg.npy.
-// That is a pickle, of which nothing is run.
+// Reads a mask from a NumPy file: an array of numbers, or the entry "masks" of Cellpose's
+// NAME_seg.npy. That file is a pickle, but none of its code is run.
 #pragma once
 
 #include <memory>
@@ -11,7 +11,7 @@
 
 namespace frag {
 
-// `bytes` begin with NumPy's signature. Errc::bad_input if they hold no mask.
+// Parses `bytes`, the contents of a .npy file. Errc::bad_input if they hold no mask.
 std::unique_ptr<StoredMask> open_numpy_mask(const std::string& bytes);
 
 }  // namespace frag

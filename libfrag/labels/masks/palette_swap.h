@@ -10,8 +10,8 @@
 
 namespace frag {
 
-// Gives entry i of the first image's palette the opaque grey i, and returns the colours it had.
-// Empty if `file` has no palette or ends early.
+// Sets entry i of the first palette in `file`, the bytes of a GIF or BMP, to the opaque grey i.
+// Returns the original colours; none if the file has no palette or ends early.
 std::vector<MaskColour> swap_palette_for_indices(std::string& file);
 
 }  // namespace frag

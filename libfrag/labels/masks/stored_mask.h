@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The numbers that a mask stores, if a reader of images would change them: the indices of a
-// palette, TIFF samples that are signed, floats or deeper than 16 bits, and NumPy's arrays.
-//
-// Errors are Errc::bad_input. Only one thread may read an object at a time.
+// Reads the raw numbers of masks that an image decoder would change: palette indices, TIFF samples
+// that are signed, floats or deeper than 16 bits, and NumPy arrays. Errors are Errc::bad_input.
+// Only one thread may read an object at a time.
 #pragma once
 
 #include <cstdint>
@@ -23,7 +22,7 @@ class StoredMask {
   static constexpr std::int64_t kFraction = INT64_MIN;
   using VisitRow = std::function<void(std::span<const std::int64_t> numbers)>;
 
-  // Null for any other file, and for a palette unless `as_indices`.
+  // Opens a NumPy array, a signed, float or deep TIFF, or a palette if `as_indices`. Else null.
   static std::unique_ptr<StoredMask> open(const std::filesystem::path& path, bool as_indices);
   virtual ~StoredMask() = default;
 
@@ -33,12 +32,12 @@ class StoredMask {
   std::int64_t width = 0;
   std::int64_t height = 0;
   std::uint32_t pages = 1;
-  std::vector<MaskColour> palette;  // empty: none
-  std::size_t bytes_in_memory = 0;  // of a format that is read as a whole
+  std::vector<MaskColour> palette;  // the colour of each index; empty without a palette
+  std::size_t bytes_in_memory = 0;  // the size of a NumPy array, which is held whole; else 0
 
  protected:
   using Unpack = void (*)(const std::uint8_t* bytes, std::span<std::int64_t> numbers);
-  // For unsigned integers ('u'), signed ones ('i') or floats ('f').
+  // The converter for samples of `bits` that are unsigned ('u'), signed ('i') or floats ('f').
   static Unpack unpacker_of(char kind, int bits);
 };
 

@@ -17,12 +17,12 @@ namespace frag {
 
 inline constexpr const char* kInsideRegion = "inside";
 
-// All outlines get the class kInsideRegion, and QuPath's Ignore* cuts out. If they lie on one slice
-// of a stack, they serve every slice. Errc::bad_input if none has an area.
+// Reads the annotations of a valid region, all as class kInsideRegion; QuPath's Ignore* cuts out.
+// If all lie on one slice of a stack, they serve every slice. Errc::bad_input if none has an area.
 Annotations outlines_of_region(const std::filesystem::path& file,
                                const std::optional<StackSlice>& slice);
 
-// 0 where the mask is painted, and kUnlabelled elsewhere. Errors as MaskFile and mask_grid().
+// Reads a region's mask: 0 where painted, else kUnlabelled. Errors as MaskFile and mask_grid().
 LabelImage region_in_mask(const std::filesystem::path& file, MaskedPage page,
                           const Placement& placement);
 
