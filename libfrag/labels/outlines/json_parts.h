@@ -41,7 +41,7 @@ inline double json_number(const JsonPart& json, const char* otherwise) {
   throw OddOutline(otherwise);
 }
 
-// Also 3.0, as scripts write it after a data frame or an array.
+// The value as an integer, or nullopt. Accepts 3.0, as scripts write it from a data frame or array.
 inline std::optional<std::int64_t> json_integer(const JsonPart& json) {
   constexpr double kMostExact = 9e15;
   if (std::int64_t whole = 0; json.get(whole) == simdjson::SUCCESS) return whole;
@@ -59,9 +59,9 @@ inline std::string json_name(const JsonPart& json) {
   return number ? std::to_string(*number) : std::string();
 }
 
-// Fills `of_images`. `top` has the lists "images" and "annotations".
+// Reads a COCO file, whose `top` has "images" and "annotations", into `list.found.of_images`.
 void read_coco(const object& top, OutlineList& list);
-// The same; false if `top` is no file of the VGG Image Annotator.
+// Reads a file of the VGG Image Annotator into `list.found.of_images`; false if `top` is not one.
 bool read_via(const object& top, OutlineList& list);
 
 }  // namespace frag::json_parts

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the readers of all formats of outlines share: they add features to a list, which checks
-// corners and classes. Private to libfrag/labels. An object belongs to one thread.
+// The list to which the readers of all annotation formats add their features. It checks corners and
+// classes. Private to libfrag/labels. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,32 +16,32 @@
 
 namespace frag {
 
-// Costs one feature, not the file. OutlineList::attempt() catches it.
+// Thrown for one unusable feature. OutlineList::attempt() catches it, so the file is still read.
 struct OddOutline : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// One that covers nothing.
+// Thrown for an outline that covers no area.
 struct EmptyOutline : OddOutline {
   using OddOutline::OddOutline;
 };
 
-// In pixels.
+// A corner of an outline, in pixels.
 struct OutlineCorner {
   double x = 0;
   double y = 0;
 };
 using OutlineCorners = std::vector<OutlineCorner>;
 
-// Of the box with the opposite corners `a` and `b`. `rounding` is the diameter of its corners.
+// The polygon of the box with opposite corners `a` and `b`, rounded with the diameter `rounding`.
 OutlineCorners rectangle_corners(OutlineCorner a, OutlineCorner b, double rounding = 0);
 OutlineCorners ellipse_corners(OutlineCorner a, OutlineCorner b);
 
-// A number with a decimal point or comma; OddOutline for any other text.
+// Parses a number with a decimal point or comma. Throws OddOutline for any other text.
 double coordinate_in(std::string_view text);
 
-// Closes an open ring. Empty for fewer than three corners; OddOutline for a corner that is not a
-// number or lies more than kMaxEdge pixels outside any source.
+// Converts pixels to a ring, dropping a repeated first corner. Empty for fewer than three corners.
+// Throws OddOutline for a coordinate that is not finite, or whose magnitude exceeds 2 * kMaxEdge.
 AnnotationRing ring_of_corners(const OutlineCorners& corners);
 
 // The smallest upright box around a ring.
@@ -58,23 +58,23 @@ class OutlineList {
 
   explicit OutlineList(std::string file) : file_(std::move(file)) {}
 
-  // Errc::bad_input for the whole file.
+  // Rejects the whole file: throws Errc::bad_input with its name and `why`.
   [[noreturn]] void refuse(const std::string& why) const;
 
-  // The same as ForeignOutlines.
+  // Rejects the file for its unsupported format: throws ForeignOutlines with its name and `why`.
   [[noreturn]] void refuse_format(const std::string& why) const;
 
-  // Calls `read`, and counts an OddOutline for `feature`, as in "feature 3". `box` then tells
-  // where that lies, if it is given and not empty.
+  // Calls `read` for one `feature`, such as "feature 3", and records an OddOutline in `found`
+  // instead of failing. `box`, if given, then returns where the feature lies, or an empty ring.
   void attempt(const std::string& feature, const std::function<void()>& read,
                const std::function<AnnotationRing()>& box = {});
 
-  // Adds a region whose class is as the file has it. Drops empty rings; OddOutline if the first
-  // ring is empty or the class is impossible.
+  // Adds a region, cleaning its class name and dropping empty rings. Throws OddOutline if the first
+  // ring is empty or the name cannot be a class.
   void add(Region region);
   void add(std::string class_name, const OutlineCorners& corners);
 
-  // Refuses the file if all calls together exceed kMostCorners.
+  // Adds `count` to the file's corners, and rejects the file if they exceed kMostCorners.
   void count_corners(std::uint64_t count);
 
   Annotations found;
@@ -85,7 +85,7 @@ class OutlineList {
 
   std::string file_;
   std::uint64_t corners_ = 0;
-  int open_attempts_ = 0;  // the outermost is one annotation
+  int open_attempts_ = 0;  // depth of nested attempt() calls; the outermost is one annotation
   std::uint64_t annotations_ = 0;
 };
 

@@ -13,16 +13,16 @@
 
 namespace frag {
 
-// GeoJSON and LabelMe, in UTF-8, nested at most kMostJsonDepth levels.
+// Reads GeoJSON, LabelMe, COCO or VIA from UTF-8 JSON nested at most kMostJsonDepth levels.
 void read_json_outlines(std::string_view text, OutlineList& list);
 
-// Refuses more than 256 MiB.
+// Rejects an XML file of more than 256 MiB through `list`.
 void require_xml_within_limit(std::uint64_t bytes, const OutlineList& list);
-// ASAP, Aperio ImageScope and LabelMe, in UTF-8, within that limit and that of xml_size.h.
+// Reads XML of ASAP, Aperio ImageScope or LabelMe: UTF-8, at most 256 MiB, and within xml_size.h.
 void read_xml_outlines(std::string_view text, OutlineList& list);
 
 bool is_imagej_roi(std::string_view bytes);
-// Each file is one outline.
+// Reads ImageJ's .roi files, each of which is one outline.
 void read_imagej_outlines(const std::vector<PackedFile>& files, OutlineList& list);
 
 }  // namespace frag

@@ -9,17 +9,17 @@
 
 namespace frag {
 
-// People who outline objects seldom give them a class. So the areas without one get the class
-// "object", unless there are objects of a class too. Frames around them stay without one.
+// Gives unclassified areas the class "object", since people who outline objects seldom name them;
+// but not if some object has a class. Frames around the labelled part stay unclassified.
 Annotations with_unnamed_objects(Annotations annotations);
 
 enum class OutlinesFor {
-  learning,    // as with_unnamed_objects(), unless most outlines are QuPath's detections
-  measuring,   // the same, but every area counts, with or without a class, and frames are dropped
-  detections,  // only these count, even if there are none, and all annotations were searched
+  learning,    // QuPath's detections if they are most outlines, else as with_unnamed_objects()
+  measuring,   // like learning, but all unclassified areas are objects, and frames are dropped
+  detections,  // only QuPath's detections, even if none; all annotations are their background
 };
 
-// Errors as outlines_of_image().
+// Reads the outlines of `entry`, and selects its objects for `use`. Errors as outlines_of_image().
 Annotations objects_of_image(const LabelledFile& entry, OutlinesFor use);
 
 }  // namespace frag

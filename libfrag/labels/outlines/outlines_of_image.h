@@ -8,8 +8,8 @@
 
 namespace frag {
 
-// From `entry.labels`. If other sources share that file, it is parsed once and stays in memory.
-// Errc::bad_input as read_annotations(), and if the file does not tell which image is this one.
+// Reads the image's outlines from `entry.labels`. A file that many images share is parsed once and
+// cached. Errc::bad_input as read_annotations(), and if the file does not identify this image.
 Annotations outlines_of_image(const LabelledFile& entry);
 
 }  // namespace frag

@@ -17,7 +17,7 @@ struct PackedFile {
   std::string bytes;
 };
 
-// Without the hidden files that file managers add.
+// Returns the files in the ZIP archive `zip`, without the hidden ones that file managers add.
 std::vector<PackedFile> unzip_outlines(std::string_view zip, const OutlineList& list);
 
 std::string gunzip_outlines(std::string_view gzip, const OutlineList& list);

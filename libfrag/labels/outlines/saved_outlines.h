@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Prepares the text of a file of outlines for its parser. Private to libfrag/labels. Pure
-// functions; thread-safe.
+// Cleans the text of an annotation file for its parser. Private to libfrag/labels. Pure functions.
 #pragma once
 
 #include <string>

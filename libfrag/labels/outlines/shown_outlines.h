@@ -16,20 +16,20 @@ namespace frag {
 
 struct OutlinedPage {
   PageInfo info;
-  std::vector<StackSlice> slices{{}};  // of all pages of the file
+  std::vector<StackSlice> slices{{}};  // the position in the stack of each page of the file
   std::uint32_t page = 0;
   bool is_chosen = false;  // the recipe or a table names this page
-  std::string rest{};      // as in LabelRule
+  std::string rest{};      // the class of all that is not outlined; empty: none
 };
 
 struct ShownOutlines {
   Annotations annotations;           // for draw_annotations(), in pixels of level 0
-  std::vector<std::string> classes;  // in the order of their numbers
-  std::vector<std::string> notes;    // what the file has that is not used, or is changed
+  std::vector<std::string> classes;  // the name of each class number
+  std::vector<std::string> notes;    // messages on what in the file is unused or changed
 };
 
-// `listed` are the classes of the recipe; empty: all. Errc::bad_input with the causes if no region
-// on the page has a class, or if they were drawn on an image of other proportions.
+// Selects, scales and stacks the annotations of `page` for drawing. `listed` are the recipe's
+// classes; empty: all. Errc::bad_input if no region has one, or the image's proportions differ.
 ShownOutlines show_outlines(Annotations annotations, const OutlinedPage& page,
                             const std::vector<std::string>& listed);
 

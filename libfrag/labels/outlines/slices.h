@@ -16,15 +16,16 @@ struct StackSlice {
   std::int64_t z = 0;
   std::int64_t t = 0;
   std::int64_t channels = 1;  // planes of the file per slice
-  std::int64_t number = 0;    // among the slices of its series
+  std::int64_t number = 0;    // the index of this slice in its series
   bool one_axis = true;       // its series extends in depth or in time, not in both
 
-  // Viewers disagree on whether a single axis is depth or time, so both count for it.
+  // Whether an annotation on `plane` lies on this slice. A single axis counts as both depth and
+  // time, since viewers disagree.
   bool has(const AnnotationPlane& plane) const;
 };
 
-// One for each of the `pages` of the image at `path`: from the description of an OME-TIFF or of
-// ImageJ, otherwise along one axis.
+// Returns the position of each of the `pages` of the image at `path`, from its OME or ImageJ
+// description. Without one, the pages lie along a single axis.
 std::vector<StackSlice> slices_of_stack(const std::filesystem::path& path, std::uint32_t pages);
 
 }  // namespace frag

@@ -15,20 +15,20 @@
 namespace frag {
 
 struct YoloClasses {
-  std::map<std::int64_t, std::string> names{};  // by number; empty: there is no such file
+  std::map<std::int64_t, std::string> names{};  // by class number; empty if no file names them
   bool has_key_points = false;                  // the lines are poses, not polygons
   std::filesystem::path file{};
 };
 
-// The key `names` of a data.yaml: a list or a mapping, in brackets or with a line for each.
+// Parses the class `names` of a YOLO data.yaml: a list or a mapping, inline or one per line.
 YoloClasses parse_yolo_classes(std::string_view yaml);
 
-// Those for the file `labels`, from the nearest *.yaml or classes.txt in its folder or one of the
-// three above. None unless `labels` ends in .txt.
+// Finds the class names for the YOLO file `labels` in the nearest *.yaml or classes.txt, in its
+// folder or the three above. Empty unless `labels` ends in .txt.
 YoloClasses yolo_classes_of(const std::filesystem::path& labels);
 
 bool starts_like_yolo(std::string_view text);
-// The corners count in a square of kYoloEdge pixels, which stands for the image.
+// YOLO's coordinates from 0 to 1 are scaled to this many pixels, and later to the image's size.
 inline constexpr std::int64_t kYoloEdge = 1 << 14;
 void read_yolo_outlines(std::string_view text, const YoloClasses& classes, OutlineList& list);
 
