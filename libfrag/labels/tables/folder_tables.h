@@ -18,18 +18,18 @@ inline constexpr const char* kInEachFolder = "*/";
 using FolderTableReader =
     std::function<LabelTable(const std::string& folder, const std::string& file)>;
 
-// Whether it is "*/NAME", or names of tables that are joined by "|".
+// Whether `pattern` is "*/NAME", or several names of tables that are joined by "|".
 bool names_several_tables(const std::string& pattern);
 
-// The split that the words of a table's name, or else its folder, give to its rows; may be empty.
+// The split of a table's rows, by a word of its file name or else by its folder; "" if none.
 std::string split_of_table(const std::filesystem::path& file);
 
-// One table of all `files` that such a `pattern` means. Errc::not_found without such a file;
-// Errc::bad_input if two list the same image, or if their further columns differ.
+// Reads the tables that `pattern`, "*/NAME" or "a.csv|b.csv", names among `files`, and joins them.
+// Errc::not_found if none exists; Errc::bad_input if two list one image, or their columns differ.
 LabelTable join_folder_tables(const std::string& pattern, const std::vector<std::string>& files,
                               const FolderTableReader& read);
 
-// The pattern, if the folder of the training split has exactly one table; else empty.
+// Returns "*/NAME" if NAME is the only table in a training folder among `files`; else "".
 std::string pattern_of_split_tables(const std::vector<std::string>& files);
 
 }  // namespace frag

@@ -24,13 +24,13 @@ struct LabelRow {
   std::int64_t line = 0;              // line number in the table
   bool says_no_group = false;         // the group's cell is not empty, but NA or similar
   std::vector<std::string> others{};  // cells of LabelTable::other_columns; empty: no value
-  std::string foreign_path{};         // as written, if it is absolute or has ".."
-  std::string problem{};              // why it cannot be used; it has no class then
+  std::string foreign_path{};         // the path as written, if absolute or with ".."; else empty
+  std::string problem{};              // why the row cannot be used; it has no class then
 
-  // Only the table of images has these. Its paths count from the image folder.
-  std::string labels{}, region{};       // masks of several classes are joined by "|"
-  std::vector<std::string> channels{};  // empty if `path` has them all
-  std::string not_used{};               // the reason; it has no class then
+  // These columns exist only in the table of images. Paths are relative to the image folder.
+  std::string labels{}, region{};       // files of labels (joined by "|") and of the valid region
+  std::vector<std::string> channels{};  // a file per channel; empty if `path` has them all
+  std::string not_used{};               // why the user leaves the image out; it has no class then
 
   void set_aside(std::string why) {
     problem = std::move(why);

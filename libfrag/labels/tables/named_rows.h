@@ -15,8 +15,8 @@ class NamedRows {
  public:
   using Row = std::vector<std::string>;
 
-  // Without the file, it has no rows. Titles are in lower case; it adds the `further` ones that the
-  // file lacks. Errors as read_table(), and Errc::bad_input if a `required` one is missing.
+  // Reads `file`, or starts empty if it is missing, and adds the `further` columns that it lacks.
+  // Give titles in lower case. Errors as read_table(); Errc::bad_input without a `required` one.
   NamedRows(const std::filesystem::path& file, const Row& required, const Row& further = {});
 
   std::vector<Row> rows;
@@ -27,13 +27,13 @@ class NamedRows {
   }
   Row& add_row() { return rows.emplace_back(titles_.size()); }
 
-  // As CSV, atomically.
+  // Writes the table as CSV, atomically.
   void write(const std::filesystem::path& file) const;
 
  private:
   std::size_t column(std::string_view title) const;
 
-  Row titles_, keys_;  // as they are written, and in lower case
+  Row titles_, keys_;  // the titles as written, and in lower case
 };
 
 }  // namespace frag

@@ -20,18 +20,18 @@ struct Well {
   std::string name() const;  // as "B07"
 };
 
-// Also of B7, b-07, "B - 07" and r02c07.
+// Parses the name of a well, such as B07, B7, b-07, "B - 07" or r02c07; nullopt for other text.
 std::optional<Well> well_named(std::string_view text);
 
 struct PlateMap {
   std::vector<std::string> titles{};
-  // By the name of the plate, which is empty if the map names none. A well has a cell for each
-  // title, and not all are empty. A number has the unit that a column or grid of units gives it.
+  // The wells of each plate, by the plate's name ("" if the map names none). A well has a cell for
+  // each title, not all empty. Numbers include their unit if a column or grid gives one.
   std::map<std::string, std::map<Well, std::vector<std::string>>> plates{};
 };
 
-// Absent for any other table. Errors as read_sheets(); also Errc::bad_input with `name` if it gives
-// a well two values, or has a row that names no well.
+// Parses the plate map in `bytes`; nullopt for any other table. Errors as read_sheets(); also
+// Errc::bad_input naming `name` if a well gets two values, or a row names no well.
 std::optional<PlateMap> read_plate_map(std::string_view bytes, const std::string& name);
 
 }  // namespace frag

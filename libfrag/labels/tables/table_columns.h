@@ -17,12 +17,12 @@
 
 namespace frag {
 
-// In the order of kColumnRoles.
+// The meanings that a column can have, in the order of kColumnRoles.
 enum class ColumnRole { path, class_name, group, split, page, x, y, w, h, mpp };
 
 struct ColumnSearch {
-  std::map<std::string, std::string> named{};    // as LabelRule::columns
-  ColumnRole required = ColumnRole::class_name;  // besides the path
+  std::map<std::string, std::string> named{};    // the user's column title for each role
+  ColumnRole required = ColumnRole::class_name;  // the column needed besides the path
   bool guess_group = true;                       // a column such as patient may be the group
   std::vector<std::string> not_groups{};         // titles that are not guessed to be the group
 };
@@ -31,7 +31,7 @@ class TableColumns {
  public:
   TableColumns(std::span<const std::string> header, const ColumnSearch& search);
 
-  // For TableSearch::rate.
+  // How much the row looks like a header; at least kCompleteHeader if it has all required columns.
   int rating() const { return rating_; }
   // Why this header cannot be used, and what to do; empty if it can.
   const std::string& problem() const { return problem_; }
@@ -39,17 +39,17 @@ class TableColumns {
   std::optional<std::size_t> index_of(ColumnRole role) const {
     return at_.at(static_cast<std::size_t>(role));
   }
-  // Empty if no column has this role.
+  // The cell of `row` in the column with this role; empty if no column has the role.
   const std::string& cell(const CsvRow& row, ColumnRole role) const;
-  // All columns of a path, class or group that is named as in "site+patient"; else none.
+  // The columns that together give this role, if named as in "site+patient"; empty for one column.
   const std::vector<std::size_t>& parts_of(ColumnRole role) const {
     return parts_.at(static_cast<std::size_t>(role));
   }
-  // Errc::bad_input with `name` if a column with a role has kFormulaWithoutResult in this row.
+  // Errc::bad_input naming the table `name` if a used cell of `row` is a formula without a result.
   void require_results(const CsvRow& row, const std::string& name) const;
-  // Whether the column was found under another name than its role's, without being asked for.
+  // Whether this role's column was guessed from a synonym, such as "label" for the class.
   bool is_guessed(ColumnRole role) const { return guessed_.at(static_cast<std::size_t>(role)); }
-  // Also true of ColumnSearch::not_groups, so that no role and no advice takes them.
+  // Whether the column has a role, or is one of ColumnSearch::not_groups and so must not get one.
   bool is_used(std::size_t index) const;
 
  private:
@@ -60,7 +60,7 @@ class TableColumns {
 
   std::vector<std::string> titles_;
   std::vector<std::string> not_groups_;
-  std::vector<std::string> keys_;  // of the titles, for comparing
+  std::vector<std::string> keys_;  // column_key() of each title
   std::array<std::optional<std::size_t>, kColumnRoles.size()> at_{};
   std::array<bool, kColumnRoles.size()> guessed_{};
   std::array<std::vector<std::size_t>, kColumnRoles.size()> parts_{};
@@ -68,11 +68,11 @@ class TableColumns {
   std::string problem_;
 };
 
-// "Case ID" and "case_id" are "caseid".
+// Drops case, spaces and punctuation to compare titles: "caseid" for "Case ID" and "case_id".
 std::string column_key(const std::string& title);
 
-// The column with these `titles`, or else those that they join as in "site+patient". None unless
-// each occurs once.
+// The index in `header` of the column `titles`, or of each one in a sum such as "site+patient".
+// Empty unless each occurs exactly once.
 std::vector<std::size_t> columns_named(std::span<const std::string> header,
                                        const std::string& titles);
 

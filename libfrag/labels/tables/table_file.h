@@ -18,19 +18,19 @@
 
 namespace frag {
 
-// A table of a million rows with long paths is well below this.
+// The largest table file that is read. A million rows with long paths are well below it.
 inline constexpr std::uint64_t kMaxTableBytes = std::uint64_t{1} << 31;
-// The header is among this many first rows.
+// The header is sought among this many rows at the top of a table.
 inline constexpr std::size_t kMaxHeaderRows = 100;
 // The least rating of a row that names all required columns.
 inline constexpr int kCompleteHeader = 100;
 
 struct TableSearch {
-  // How much a row looks like the header, from 0. The first row with the best rating is the header.
+  // Rates from 0 up how much a row looks like the header. The first best row is the header.
   std::function<int(std::span<const std::string>)> rate;
-  std::string sheet{};  // empty: the first visible sheet with a complete header
-  // If the first row names an image and no header is complete, the table gets the titles path and
-  // class, or with more columns path, column2, column3 and so on.
+  std::string sheet{};  // the sheet to read; empty: the first visible one with a complete header
+  // Accepts a table without a complete header if its first row names an image. It gets the titles
+  // path and class, or with more columns path, column2, column3 and so on.
   bool may_lack_header = false;
 };
 
@@ -42,8 +42,8 @@ std::vector<std::string> read_table(std::string_view bytes, const std::string& n
                                     const TableSearch& search,
                                     const std::function<void(const CsvRow&)>& take);
 
-// All cells of a table that has no single header. A workbook gives one list of sheets. A text gives
-// one sheet for each separator with which it can be read. Errors as read_table().
+// Reads all cells without seeking a header, and returns the possible readings: one with all sheets
+// of a workbook, or for a text one sheet per separator that works. Errors as read_table().
 std::vector<std::vector<Sheet>> read_sheets(std::string_view bytes, const std::string& name);
 
 }  // namespace frag

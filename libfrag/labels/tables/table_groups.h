@@ -16,14 +16,14 @@ namespace frag {
 // Returns a note on this, or "".
 std::string repeat_groups_downwards(std::vector<LabelRow>& rows);
 
-// Gives the group of a file to its rows without one; `rows` are those of one file. Errc::bad_input
-// with `name` if there is such a row and the file has several groups.
+// Gives the `rows` of one image file that lack a group the group of the others. Errc::bad_input
+// naming the table `name` if one lacks it and the others disagree.
 void share_group_of_file(std::span<LabelRow> rows, const std::string& name);
 
-// A note on the rows without a group, or "".
+// A warning that counts the rows without a group; "" if all have one.
 std::string note_on_empty_groups(const std::vector<LabelRow>& rows);
 
-// "lines 2 and 5".
+// The line numbers of two rows for a message, in ascending order: "lines 2 and 5".
 std::string both_lines(const LabelRow& a, const LabelRow& b);
 
 }  // namespace frag

@@ -17,13 +17,13 @@ std::string_view take_first_line(std::string_view& text);
 
 bool starts_like_json_lines(std::string_view text);
 
-// Calls `take` for the keys of all objects, then for the values of each. A list becomes "a|b".
-// Errc::bad_input with `name` and the line if that is no JSON object or exceeds 16 MiB, and for
-// more than 1,024 different keys.
+// Reads JSON lines as a table: calls `take` with all keys as the header, then for each object. A
+// list becomes "a|b". Errc::bad_input with `name` and the line if that is no JSON object or exceeds
+// 16 MiB, and for more than 1,024 different keys.
 void read_json_lines(std::string_view text, const std::string& name,
                      const std::function<void(const CsvRow&)>& take);
 
-// "my scan.png" and "3" for "my scan.png 3": blanks separate cells after the name of an image.
+// Splits a line at the blanks after an image's name: "my scan.png" and "3" for "my scan.png 3".
 std::vector<std::string> cells_of_list_line(std::string_view line);
 
 }  // namespace frag

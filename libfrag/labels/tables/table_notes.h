@@ -13,14 +13,14 @@
 
 namespace frag {
 
-// Says which column is the group, if that was a guess; else "".
+// A note that names the group's column if it was guessed; else "".
 std::string note_on_group_column(std::span<const std::string> header, const TableColumns& columns);
 
-// Names the other guessed columns and all unused ones. `filled` says which columns have values.
+// Notes on guessed columns besides the group, and on unused ones. `filled`: a column has values.
 std::vector<Notice> notes_on_columns(std::span<const std::string> header,
                                      const TableColumns& columns, const std::vector<bool>& filled);
 
-// Names classes that look like missing values, numbers, lists, or spellings of one another.
+// Warnings, some empty, on classes that look like missing values, numbers, lists or misspellings.
 std::vector<std::string> notes_on_class_cells(const std::vector<LabelRow>& rows);
 
 }  // namespace frag

@@ -22,32 +22,31 @@ std::string without_image_extension(const std::string& path);
 // paths as URLs. This undoes both.
 std::string as_before_upload(std::string path);
 
-// Sets path and foreign_path of `row`. The path never leads out of the image folder, and is equal
-// for two spellings; it is empty if the cell names no file.
+// Sets `row.path` to the normalised `cell`: never outside the image folder, and empty if the cell
+// names no file. Keeps an absolute path or one with ".." in `row.foreign_path`.
 void set_path(LabelRow& row, const std::string& cell);
 
-// What a path without an extension means if it fits files that differ only in theirs. A class
-// belongs to one image, but a group to all that show the specimen; each then gets a copy of the
-// row.
+// What to do if a path without an extension fits several files: set the row aside as `unclear`,
+// since a class belongs to one image, or copy it for `all`, since a group covers the specimen.
 enum class Namesakes { unclear, all };
 
-// Gives each row whose path is not in `files` (sorted) the one image that it can mean, among those
-// that no row names exactly. `table` is the table's own path from the image folder. Returns a note
-// on this, or "". A row whose path can mean several images is set aside. Errc::bad_input with
-// `name` and the line if paths in different folders mean the same one.
+// Completes each path that is not in `files` (sorted) to the one image that it can mean, among
+// those that no row names exactly, or sets its row aside if there are several. `table` is the
+// table's path from the image folder. Returns a note, or "". Errc::bad_input with `name` and the
+// line if paths in different folders mean one image.
 std::string complete_paths(std::vector<LabelRow>& rows, const std::string& name,
                            const std::string& table, std::span<const std::string> files,
                            const std::function<bool(const std::string&)>& is_image,
                            Namesakes namesakes = Namesakes::unclear);
 
-// A name without its extension, gaps, letter case and leading zeros: "ab20.x1." for
-// "A_b-20x_01.png". That of joined cells is the sum of theirs.
+// A key for comparing names, without extension, separators, case and leading zeros: "ab20.x1." for
+// "A_b-20x_01.png". The key of joined cells is the concatenation of their keys.
 std::string spelling_of(const std::string& name);
-// Images by the spelling of each end of their paths. Their names must outlive it.
+// Images, keyed by spelling_of() for every tail of their paths. The names must outlive the map.
 using SpelledImages = std::map<std::string, std::vector<std::string_view>>;
 void add_spellings(const std::string& image, SpelledImages& all);
 
-// As complete_paths(), for paths that several columns spell together.
+// Replaces each path joined from several columns by the image with its spelling. Returns a note.
 std::string find_spelled_paths(std::vector<LabelRow>& rows, const std::string& name,
                                std::span<const std::string> files,
                                const std::function<bool(const std::string&)>& is_image);

@@ -21,20 +21,20 @@
 namespace frag {
 
 struct TableShape {
-  std::vector<std::string> notes;  // for people
-  std::string specimens;           // the title of the column that stands for the path, if any
+  std::vector<std::string> notes;  // messages on what was guessed
+  std::string specimens;           // the title of the specimens' column, if it replaces the path
 };
 
-// `problem` is empty, unless the row marks two classes, or its corners make no box.
+// Receives a row. `problem` is empty unless its 0/1 class columns or its box corners are invalid.
 using TakeShapedRow = std::function<void(const CsvRow& row, const std::string& problem)>;
 
-// As read_table(), with the columns that the cells imply.
+// Calls `take` for the header and each row as read_table(), adding columns that the cells imply.
 TableShape read_shaped_table(std::string_view bytes, const std::string& name,
                              const ColumnSearch& search, const std::string& sheet,
                              const TakeShapedRow& take);
 
-// The titles that LabelRule::columns can name; with "class" if columns of 0 and 1 give one. None if
-// the header cannot be read; later faults are left to read_shaped_table().
+// Returns the table's titles, which --columns can name, plus "class" if columns of 0 and 1 give
+// one. Empty if the header cannot be read; later faults are left to read_shaped_table().
 std::vector<std::string> titles_of_table(std::string_view bytes);
 
 }  // namespace frag

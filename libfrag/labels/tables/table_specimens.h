@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tables with a row per patient or specimen, whose name is a part of the paths of its images.
-//
-// A name fits whole words in any letter case: P-1 fits a/p_1/x.png and P-1_left.png, but not
+// Expands tables with a row per patient or specimen, whose name is a part of its images' paths. A
+// name fits whole words in any letter case: P-1 fits a/p_1/x.png and P-1_left.png, but not
 // P-12.png. A mere number fits only the first number of a path. Pure functions.
 #pragma once
 

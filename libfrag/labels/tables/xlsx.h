@@ -21,7 +21,7 @@ inline constexpr std::size_t kMaxWorkbookCells = std::size_t{1} << 24;
 inline constexpr std::size_t kMaxWorkbookSheets = 1024;
 
 struct SheetRow {
-  std::int64_t line = 0;  // from 1
+  std::int64_t line = 0;  // the row's number in the sheet, from 1
   std::vector<std::string> cells;
 };
 
@@ -31,9 +31,9 @@ struct Sheet {
   std::vector<SheetRow> rows;  // ascending; empty ones may be missing
 };
 
-// The sheets in the order of their tabs. Errc::bad_input with `name` if `bytes` are another kind of
-// ZIP file, are damaged, or exceed a limit. `with_units`: a number gets the words or the percent
-// sign that its format shows, as in "10 nM".
+// Reads the sheets of the xlsx file `bytes` in the order of their tabs. With `with_units`, a number
+// gets the words or percent sign of its display format, as in "10 nM". Errc::bad_input naming
+// `name` if it is another kind of ZIP file, is damaged, or exceeds a limit.
 std::vector<Sheet> read_workbook(std::string_view bytes, const std::string& name,
                                  bool with_units = false);
 
