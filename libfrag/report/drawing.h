@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Puts a Figure together. Coordinates are pixels from its top-left corner, and a style is a list of
-// attributes of SVG.
+// Draws SVG figures. Coordinates are pixels from the top left; a style is a list of SVG attributes.
 #pragma once
 
 #include <string>
@@ -14,9 +13,9 @@
 namespace frag {
 
 struct Figure {
-  std::string name;     // of its file: "confusion.svg", "roc-1.svg"
+  std::string name;     // its file name: "confusion.svg", "roc-1.svg"
   std::string caption;  // plain text
-  std::string svg;      // as an element of a page
+  std::string svg;      // an <svg> element for HTML; file() adds the namespace
 
   std::string file() const {
     return R"(<svg xmlns="http://www.w3.org/2000/svg")" + svg.substr(svg.find(' ')) + "\n";
@@ -30,7 +29,7 @@ class Drawing {
         "<rect" + at(x, y) + number("width", edge) + number("height", edge) + " " + style + "/>";
   }
 
-  // A browser shows `title` under the pointer.
+  // Draws a circle with the tooltip `title`.
   void circle(double x, double y, double radius, const std::string& style,
               const std::string& title) {
     content_ += "<circle" + number("cx", x) + number("cy", y) + number("r", radius) + " " + style +
@@ -44,12 +43,12 @@ class Drawing {
     content_ += ">" + html_text(words) + "</text>";
   }
 
-  // Of a panel.
+  // Draws the bold letter that labels a panel of the figure.
   void letter(double x, double y, const std::string& letter) {
     content_ += "<text" + at(x, y) + R"( font-size="16" font-weight="bold">)" + letter + "</text>";
   }
 
-  // `points` as point() gives them.
+  // Draws a line through `points`, each of which is a result of point().
   void line(const std::vector<std::string>& points, const std::string& style) {
     content_ += "<path d=\"M" + join(points, "L") + "\" " + style + "/>";
   }

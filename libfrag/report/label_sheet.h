@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A small sheet of images with their labels, and the share of each class. Thread-safe.
+// Draws a contact sheet of images with their labels, and the share of each class. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -16,7 +16,7 @@ struct LabelSheet {
   std::string shares;  // as in "pore 12.0 %, matrix 88.0 % of the area"
 };
 
-// Of these sources, of which there is at least one.
+// Draws up to 12 of `sources` (at least one) with their labels, and the class shares of them all.
 LabelSheet draw_label_sheet(const DatasetFolder& folder, const std::vector<std::uint32_t>& sources);
 
 }  // namespace frag

@@ -11,23 +11,23 @@
 
 namespace frag {
 
-// As OutputFile. Make it before the work.
+// An OutputFile for a table. Construct it before the work, so that a bad path fails early.
 class TableOutput {
  public:
-  // Errc::usage for the name of another format, such as .xls.
+  // Errc::usage if the extension is that of a format which cannot be written, such as .xls.
   explicit TableOutput(const std::filesystem::path& path);
 
-  // Whole lines of CSV, beginning with the header.
+  // Appends whole lines of CSV, converted to the file's format. The first line is the header.
   void write(std::string_view lines);
   void commit();
 
  private:
   const std::string extension_;
   OutputFile file_;
-  std::string lines_;  // of a workbook
+  std::string lines_;  // the CSV of a workbook, kept until commit()
 };
 
-// All at once.
+// Writes the CSV `lines` to `path` in one step, as xlsx, TSV or CSV by its extension.
 void write_table_output(const std::filesystem::path& path, std::string_view lines);
 
 }  // namespace frag

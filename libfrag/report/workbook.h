@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tables as a workbook for Excel (Office Open XML), which reads the same in every language.
+// Writes tables as an Excel workbook (Office Open XML), which reads the same in every locale.
 #pragma once
 
 #include <span>
@@ -9,16 +9,16 @@
 
 namespace frag {
 
-// With the header.
+// Excel's limit on the rows of a sheet, including the header.
 inline constexpr std::size_t kMostSheetRows = 1 << 20;
 
 struct CsvSheet {
-  std::string name;  // up to 31 letters
+  std::string name;  // of the tab; at most 31 characters
   std::string csv;   // as csv_line() writes it, with a header
 };
 
-// The bytes of the file. Numbers become numbers, except in columns of names, such as "image",
-// "specimen" and "class". Errc::usage if a sheet is too large for Excel; Errc::io.
+// Returns the bytes of an xlsx file with `sheets`. Numeric cells become numbers, except in columns
+// of names, such as "specimen". Errc::usage if a sheet is too large for Excel; Errc::io.
 std::string workbook_of(std::span<const CsvSheet> sheets);
 
 }  // namespace frag
