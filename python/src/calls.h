@@ -13,14 +13,15 @@ namespace frag::python {
 
 class Calls {
  public:
-  // Needs the GIL, and holds it only during calls. Throws what `work` or a signal's handler throws.
+  // Runs `work` on a new thread, and executes its make() requests on this one until it ends. Needs
+  // the GIL, and releases it while waiting. Throws what `work` or a signal's handler throws.
   void serve(const std::function<void()>& work);
 
-  // For the thread of the work: runs `call` on the serving thread, and throws what it throws.
+  // Called by the work of serve(): runs `call` on Python's thread, waits, and rethrows its errors.
   void make(const std::function<void()>& call);
 
  private:
-  // Waits a moment. Returns the call to make, if there is one; sets `ended`.
+  // Waits up to 100 ms without the GIL. Returns any pending call; sets `ended` if the work is over.
   std::packaged_task<void()> wait(bool& ended);
 
   std::mutex mutex_;  // guards all below
