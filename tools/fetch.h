@@ -24,7 +24,7 @@ struct FetchArguments {
   bool json = false;
 };
 
-// Writes the output, and prints how much came from where.
+// Fetches a sample from mirrors into the output, and prints how much came from each mirror.
 void fetch_sample(FetchArguments& arguments);
 
 }  // namespace frag
