@@ -9,7 +9,7 @@
 
 namespace frag {
 
-// The local date, as in 2026-03-01.
+// Formats `time` as a date in the local time zone, as in 2026-03-01.
 inline std::string day_of(std::time_t time) {
   struct tm day {};
   ::localtime_r(&time, &day);
@@ -18,7 +18,7 @@ inline std::string day_of(std::time_t time) {
   return text.data();
 }
 
-// As in 2026-03-01T14:05:09Z.
+// Formats `time` as a date and time in UTC, as in 2026-03-01T14:05:09Z.
 inline std::string utc_text(std::time_t time) {
   struct tm parts {};
   ::gmtime_r(&time, &parts);

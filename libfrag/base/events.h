@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tells the events of <frag/events.h>, and keeps them for the record of a run. Only programs print;
-// libfrag/cli/printer.h does it for them. Any thread.
+// Logging: sends the events of <frag/events.h> to the newest Listener, and records them for a run.
+// Libraries never print; programs do, with libfrag/cli/printer.h. Thread-safe.
 #pragma once
 
 #include <string>
@@ -16,20 +16,20 @@ void tell(const Event& event);
 void tell_status(const std::string& text);
 void tell_result(const std::string& text);
 void tell_note(const Notice& notice);
-// Unless a Transcript of this thread has it already.
+// Logs a note, unless this thread's innermost Transcript already has an event with its text.
 void tell_note_once(const Notice& notice);
-// The public results of a cut have texts, and their data beside them.
+// Logs each text as a note, with the kind, figures and remedy that `notices` has for that text.
 void tell_notes(const std::vector<std::string>& texts, const Notices& notices = {});
 void tell_warning(const Notice& notice);
-// For a doubt with a safe side. If someone is there to answer, it throws the question as
-// Errc::bad_input. Otherwise it is a warning, and the caller goes on.
+// For a question with a safe default. Throws `question` as Errc::bad_input if expect_answers(true)
+// was called. Otherwise logs it as a warning and returns, so the caller uses the default.
 void ask_or_warn(const Notice& question);
-// A program calls this before its work.
+// Sets whether a user can answer, so that ask_or_warn() throws. A program calls it before its work.
 void expect_answers(bool someone_is_there);
 void tell_left_out(const std::string& image, const Notice& reason);
 
-// Keeps the choices, notes, warnings and left-out images that this thread tells while it exists.
-// Make it on the stack. An outer one also gets what an inner one passes on.
+// Records the choices, notes, warnings and left-out images that this thread logs during its life.
+// Make it on the stack. With Mode::holds_back, they reach no outer Transcript and no Listener.
 class Transcript {
  public:
   enum class Mode { passes_on, holds_back };

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the servers need from the system, and `frag doctor` asks for too.
+// Looks for Landlock and nginx, which the servers need and `frag doctor` reports on.
 #pragma once
 
 #include <string>
 
 namespace frag {
 
-// Of the kernel's Landlock; negative if it has none, or forbids its use.
+// Returns the kernel's Landlock ABI version; negative if Landlock is missing or disabled.
 long landlock_version();
 
 // Whether the kernel has Landlock of Linux 5.19 or later.
 bool can_confine();
 
-// Errc::not_found, with the way to install it.
+// Returns the path of nginx in PATH or /usr/sbin, or throws Errc::not_found with how to install it.
 std::string find_nginx();
 
 }  // namespace frag

@@ -10,18 +10,18 @@
 
 namespace frag {
 
-// Whether that is the hidden name of a deleted file, which goes away when the file is closed.
+// Whether `name` is one that NFS, SMB or FUSE gives to a deleted file until that file is closed.
 bool is_deleted_file(const std::string& name);
 
-// Deletes a file, or a folder with all in it; a missing one is no error. A folder that has only
-// deleted files left gets a hidden name, and goes when its next neighbour does. Errc::io.
+// Deletes a file, or a folder with its contents; a missing one is no error. A folder that open
+// files keep alive gets a hidden name, and is deleted later with a sibling folder. Errc::io.
 void remove_tree(const std::filesystem::path& path);
 void remove_tree(const std::filesystem::path& path, std::error_code& failure);
 
-// Gives each folder the name of the other. Hold the lock of `fresh`. Errc::io.
+// Swaps two folders, atomically if the file system can. Hold the lock of `fresh`. Errc::io.
 void exchange_folders(const std::filesystem::path& fresh, const std::filesystem::path& target);
-// Where that takes three steps, a crash can leave `target` under another name. This completes the
-// steps, unless another process holds the lock of `fresh`. Errc::io.
+// Recovers from a crash in a non-atomic exchange_folders(), which can leave `target` under another
+// name. Does nothing if another process holds the lock of `fresh`. Errc::io.
 void finish_exchange(const std::filesystem::path& fresh, const std::filesystem::path& target);
 
 }  // namespace frag

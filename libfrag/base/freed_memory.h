@@ -8,8 +8,8 @@
 
 namespace frag {
 
-// Keeps that many freed bytes for later allocations. Otherwise glibc returns the buffers of each
-// image to the system, which must then map and clear them again for the next one.
+// Makes malloc keep up to `bytes` of freed memory for reuse. Otherwise glibc returns the buffers of
+// each image to the system, which must then map and clear them again for the next one.
 inline void keep_freed_bytes([[maybe_unused]] int bytes = 64 << 20) {
 #ifdef __GLIBC__
   mallopt(M_MMAP_THRESHOLD, bytes);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Messages name what the user gave, such as an archive, not the temporary folder that stands for
-// it. Any thread.
+// Makes messages name the path that the user gave, such as an archive, instead of the temporary
+// folder that stands for it. Thread-safe.
 #pragma once
 
 #include <string>
@@ -10,8 +10,8 @@
 
 namespace frag {
 
-// From now on, errors and notes have `given` for `temporary`. That holds after the folder is gone,
-// because errors outlive it.
+// Makes later errors and notes show the path `given` in place of `temporary`. The replacement stays
+// after the temporary folder is gone, because errors outlive that folder.
 void show_path_as(const std::string& temporary, const std::string& given);
 
 std::string with_given_paths(std::string text);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whether a lock holds between the machines that share a disk. Thread-safe.
+// Finds out whether a file lock holds between all machines that share a disk. Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -14,7 +14,8 @@ namespace frag {
 std::string doubt_about_locks(const std::filesystem::path& folder, std::string_view mounts,
                               bool has_file = true);
 
-// Warns of such a doubt, once per process. Without `has_file`, only the folder itself is locked.
+// Logs a warning, once per process, if the lock of `folder` may hold on this machine only.
+// `has_file` is false if there is no lock file, so that only the folder itself is locked.
 void tell_reach_of_lock(const std::filesystem::path& folder, bool has_file);
 
 }  // namespace frag

@@ -17,27 +17,26 @@ struct Spelling {
   enum class Style { options, keywords, labels };
 
   Style style = Style::options;
-  // The labels, or those keywords that differ from their key. An entry is found by a key with its
-  // value, as in "per object", or else by the key alone.
+  // The label of each setting, or its Python keyword if that differs from its key. An entry is
+  // looked up by key and value, as in "per object", and then by the key alone.
   std::map<std::string, std::string> names{};
 };
 
-// For all later messages of this process.
+// Sets how all later messages of this process name settings.
 void set_spelling(Spelling spelling);
 
-// The setting `key` as the front end names it. With a value, it can be typed as it is: --tile auto,
-// or tile="auto". A key of another command begins with that: "cut.force" is frag cut --force.
+// Returns the front end's name of the setting `key`. With a value, it is ready to type: --tile auto
+// or tile="auto". Prefix a key of another command with its name: "cut.force" is frag cut --force.
 std::string spelled(std::string key, const std::string& value = "");
 
-// The text with spelled() in place of each <key> and <key value>, as in
-// "leave out <frozen>, or use <per pixel>"_spelled. Only a literal can be spelled, so the text of a
-// user never is.
+// Replaces each <key> and <key value> in a literal with the front end's name of that setting, as in
+// "leave out <frozen>, or use <per pixel>"_spelled. It takes only literals, so never a user's text.
 std::string operator""_spelled(const char* text, std::size_t size);
 
-// "--pixel-size" for "pixel_size", whatever the front end is. It is for whole commands.
+// Returns "--pixel-size" for "pixel_size" in every front end. Use it to print whole command lines.
 std::string option_of(std::string key);
 
-// Tells one warning for those of the settings that were given: "--count has no effect: REASON".
+// Logs one warning for all keys in `given` whose flag is true: "--count has no effect: REASON".
 void warn_of_unused(const std::vector<std::pair<const char*, bool>>& given,
                     const std::string& reason);
 

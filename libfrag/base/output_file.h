@@ -18,16 +18,16 @@ namespace frag {
 
 inline constexpr std::string_view kEarlierOutputs = "frag-earlier-";
 
-// True after --force: earlier outputs are replaced. Set it before any thread writes one.
+// The process-wide flag of --force: overwrite earlier outputs. Set it before any thread writes one.
 bool& replaces_earlier_outputs();
 
-// An AtomicFile that follows the rule. Make it before the work, to find a wrong name early.
+// An AtomicFile that moves a different earlier file aside. Create it early, to find a wrong path.
 class OutputFile {
  public:
   explicit OutputFile(const std::filesystem::path& path) : path_(path), file_(path) {}
 
   void write(std::string_view bytes) { file_.write(bytes); }
-  // Returns as make_way().
+  // Gives the file its final name. Returns where an earlier file was moved; empty if none was.
   std::filesystem::path commit();
 
  private:
@@ -35,33 +35,33 @@ class OutputFile {
   AtomicFile file_;
 };
 
-// All at once.
+// Writes `bytes` to `path` atomically, and moves an earlier file with other contents aside.
 void write_output(const std::filesystem::path& path, std::string_view bytes);
 
-// For a writer with an unfinished file of its own: applies the rule to `path`, just before the
-// complete file `fresh` is renamed to it. Returns where the earlier file is now; empty if none has
-// moved.
+// Moves a different earlier file at `path` into frag-earlier-NUMBER/, unless --force is set. Call
+// it just before renaming the complete file `fresh` to `path`. Returns the earlier file's new path;
+// empty if nothing was moved.
 std::filesystem::path make_way(const std::filesystem::path& path,
                                const std::filesystem::path& fresh);
 
 // ---- The steps of the rule, for folders of results ----
 
-// Whether replacing the file by these bytes, or by that file, would lose its contents.
+// Whether `path` is a non-empty file whose contents differ from `bytes`, or from the file `fresh`.
 bool would_lose(const std::filesystem::path& path, std::string_view bytes);
 bool would_lose_to(const std::filesystem::path& path, const std::filesystem::path& fresh);
 
-// A free name for the earlier file or folder `path`, whose folder it creates. The outputs that a
-// process moves out of one folder stay together.
+// Returns a free path frag-earlier-NUMBER/NAME next to `path`, and creates its folder, but moves
+// nothing. The outputs that a process moves out of one folder get the same NUMBER if possible.
 std::filesystem::path place_aside(const std::filesystem::path& path);
 
-// Tells the user that `what` is now at that place.
+// Logs a note that the earlier output `what` differs from the new one, and is kept at `place`.
 void tell_kept_aside(const std::string& what, const std::filesystem::path& place);
 
-// What has been moved aside from `path`, and still exists.
+// Returns the earlier versions of `path` in the frag-earlier-NUMBER folders next to it, by NUMBER.
 std::vector<std::filesystem::path> earlier_outputs_of(const std::filesystem::path& path);
 
-// A folder of results has this file while its other files may be incomplete, or of two runs. If
-// several works share the folder, each gives a word, and the file stays until all have finished.
+// A folder of results has this file while its other files may be incomplete, or from two runs. The
+// file has a line for each unfinished `work`, and mark_finished() deletes it with the last one.
 inline constexpr const char* kUnfinishedMark = "UNFINISHED.txt";
 void mark_unfinished(const std::filesystem::path& folder, const std::string& work = "all");
 void mark_finished(const std::filesystem::path& folder, const std::string& work = "all");

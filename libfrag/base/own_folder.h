@@ -8,8 +8,8 @@
 
 namespace frag {
 
-// A command knows its own folder by the file `mark`, which it writes first. True if the folder has
-// files, but not that one. What a kill has left of the mark does not count.
+// Whether `folder` is a file, or a non-empty folder without the file `mark`, which a command writes
+// first into its own folders. A partly written mark, left by a killed process, is ignored.
 bool is_foreign_folder(const std::filesystem::path& folder, const std::string& mark);
 
 }  // namespace frag

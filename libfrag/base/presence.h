@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tells what is not there from what cannot be seen, which no check may take for the same.
+// Distinguishes a missing file from an unreachable one, which no check may treat as missing.
 #pragma once
 
 #include <filesystem>
@@ -11,8 +11,8 @@ namespace frag {
 // The entries of a folder; none if it does not exist. Errc::io if it cannot be listed.
 std::vector<std::filesystem::path> entries_of(const std::filesystem::path& folder);
 
-// Where the file system begins on which the path lies, or would lie. If that has changed since a
-// file was written, the file may only be away with its disk or share.
+// Returns the mount point of the file system on which `path` lies, or would lie. If the mount point
+// has changed since a file was written, the file may still exist on an unmounted disk or share.
 std::filesystem::path mount_point_of(const std::filesystem::path& path);
 
 }  // namespace frag

@@ -15,17 +15,17 @@
 
 namespace frag {
 
-// Takes note of who can read this file or folder, through all the folders above it. One that does
-// not exist is ignored, and so are the user's cache and the folders of exempt_from_privacy().
+// Records who can read `path` through all folders above it, so that new files get no more readers.
+// Ignores a missing path, the user's cache and the folders of exempt_from_privacy().
 void note_source(const std::filesystem::path& path);
 
-// The same, but faster, for a folder and the files in it. It belongs to one thread.
+// Does note_source() for a folder and many files in it, faster than one call each. One thread only.
 class FolderOfSources {
  public:
   explicit FolderOfSources(std::filesystem::path path) : path_(std::move(path)) {
     note_source(path_);
   }
-  // `folder` is a descriptor of the folder.
+  // Records who can read the file `name` in this folder. `folder` is the folder's open descriptor.
   void note(int folder, const char* name);
 
  private:
@@ -33,24 +33,24 @@ class FolderOfSources {
   std::set<gid_t> limits_;  // of the files so far
 };
 
-// For a source that needs a token, a password or a key. Copies are then for this user alone.
+// Records that a source needs a token, password or key. New files are then for this user alone.
 void note_private_source();
 
-// Files in this folder are neither sources nor copies. That is for a temporary folder, which is
-// private whatever it holds, and for a cache of public files.
+// Sets whether files in `folder` are exempt: they restrict no copies, and are not restricted. Use
+// it for a temporary folder, which is private anyway, and for a cache of public files.
 void exempt_from_privacy(const std::filesystem::path& folder, bool is_exempt);
 
-// The permissions that a new file or folder may have there: 0777, 0750 or 0700. Unless it is 0777,
-// call keep_private() after creating it.
+// Returns the widest mode that the recorded sources allow for a new file or folder at `path`: 0777,
+// 0750 or 0700. Unless it is 0777, call keep_private() after creating the file or folder.
 mode_t allowed_mode(const std::filesystem::path& path);
 
-// Takes other permissions away from a file or folder of this user, and gives it the group that may
+// Restricts a file or folder of this user to allowed_mode(), and gives it to the group that may
 // read the sources. Does nothing on a file system without permissions.
 void keep_private(const std::filesystem::path& path);
 
-// Gives `path` the mode, group and access control list of `model`, and as root also its owner.
-// Only a member can give a file to a group. If `is_enclosed`, the folders above let only that group
-// enter, so its permissions can go to all users instead. False if the group loses access.
+// Gives `path` the mode, group and access control list of `model`, and as root also its owner. Only
+// a member can set the group. If that fails and `is_enclosed` (the folders above admit only that
+// group), all users get the group's read access instead. Returns false if the group loses access.
 bool copy_permissions(const std::filesystem::path& model, const std::filesystem::path& path,
                       bool is_enclosed);
 

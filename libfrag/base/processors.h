@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // How many processors this process may use. Every default number of threads comes from here.
-//
 // Thread-safe.
 #pragma once
 
@@ -12,27 +11,27 @@
 
 namespace frag {
 
-// At least 1: the allowed_processors(), but no more than the processor_quota(), and of these the
-// part that share_processors() leaves.
+// Returns how many processors to use, at least 1: the number of allowed_processors(), capped by
+// processor_quota(), and divided by the number of processes given to share_processors().
 int usable_processors();
 
-// Says that `processes` processes, including this one, compute on the same processors.
+// Makes usable_processors() share the processors among `processes` processes, including this one.
 void share_processors(int processes);
 
 // The numbers of the processors that the caller may run on (taskset, cpusets, Slurm), ascending.
 std::vector<int> allowed_processors();
 
-// The lowest limit on processor time among this process's control groups and their parents
-// (docker --cpus, Kubernetes, systemd's CPUQuota), in processors and rounded up; nullopt without
-// one. Knows versions 1 and 2. `root` is for tests.
+// Returns the lowest CPU limit of this process's cgroups (version 1 or 2) and their parents, in
+// processors and rounded up; nullopt if there is none. Such limits come from docker --cpus,
+// Kubernetes or systemd's CPUQuota. `root` is for tests.
 std::optional<int> processor_quota(const std::filesystem::path& root = "/");
 
 struct QuotaFolder {
   std::filesystem::path path;
   int version = 2;
 };
-// The folders of those control groups, from the texts of /proc/self/cgroup and
-// /proc/self/mountinfo. Ignores lines that it does not understand.
+// Returns the folders of the process's CPU cgroups and their parents. `groups` and `mounts` are the
+// texts of /proc/self/cgroup and /proc/self/mountinfo. Ignores lines that it does not understand.
 std::vector<QuotaFolder> quota_folders(std::string_view groups, std::string_view mounts);
 
 }  // namespace frag

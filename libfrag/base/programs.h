@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Finds libfrag's other programs and files, which Debian's packages and the wheels install in
-// parts.
+// Finds libfrag's other programs and files, which separate Debian packages and wheels install.
 #pragma once
 
 #include <filesystem>
@@ -9,15 +8,14 @@
 
 namespace frag {
 
-// The folder of this program; empty without /proc.
+// Returns the folder of the running executable; empty if /proc is not mounted.
 std::filesystem::path own_folder();
 
-// The path of a program: in this installation, otherwise on PATH; for fragtrain, $FRAG_TRAINER_PATH
-// comes first. Throws Errc::not_found with
-// how_to_install().
+// Returns the path of the program `name`: in this installation, or else on PATH. For fragtrain,
+// $FRAG_TRAINER_PATH comes first. Throws Errc::not_found with advice if the program is missing.
 std::string installed_program(const std::string& name);
 
-// "install the Debian package fragd, or ..."
+// Returns advice for a message, as in "install the Debian package fragd, or ...".
 std::string how_to_install(const std::string& program);
 
 }  // namespace frag

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Text in the encodings of other systems. Pure function.
+// Converts text from other encodings to UTF-8. Pure function.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ struct Recoded {
   bool is_whole = false;
 };
 
-// `encoding` is a name that iconv knows; with another, nothing is recoded.
+// Converts `bytes` to UTF-8. If iconv does not know `encoding`, the result is empty and not whole.
 Recoded recode_to_utf8(std::string_view bytes, const std::string& encoding);
 
 }  // namespace frag

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// An even selection without a seed. Pure.
+// Selects evenly spread indices without a random seed. Pure function.
 #pragma once
 
 #include <algorithm>
@@ -9,8 +9,8 @@
 
 namespace frag {
 
-// At most `most` ascending numbers below `count`, one from each of equal stretches. Their places in
-// the stretches follow the golden ratio, so that they do not fall into one column of a grid.
+// Returns min(count, most) ascending indices below `count`, one from each of equal intervals. Their
+// offsets in the intervals follow the golden ratio, so they do not fall into one column of a grid.
 inline std::vector<std::uint64_t> scattered(std::uint64_t count, std::uint64_t most) {
   std::vector<std::uint64_t> some(std::min(count, most));
   for (std::uint64_t i = 0; i < some.size(); ++i) {

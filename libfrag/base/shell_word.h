@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Users' text in commands that we print. Pure function.
+// Quotes a user's text for the shell commands that messages suggest. Pure function.
 #pragma once
 
 #include <string>
 
 namespace frag {
 
-// The word, quoted for a shell if necessary.
+// Returns `word`, in single quotes if a shell would otherwise split or interpret it.
 inline std::string shell_word(const std::string& word) {
   constexpr const char* kPlain =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./:=,%+@";

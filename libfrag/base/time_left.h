@@ -15,30 +15,32 @@
 
 namespace frag {
 
-// Of a phase by itself; absent at first, because the first items include the start-up cost.
+// Extrapolates the seconds left in a phase that has done `share` (0 to 1) in `elapsed` seconds.
+// Returns nullopt at a share of 0 and in the first 2 s, which include the start-up cost.
 std::optional<double> seconds_left_by_rate(double share, double elapsed);
 
-// "40 s" or "9 min": an estimate has no more than two significant digits.
+// Formats an estimated duration with about two significant digits, as in "40 s" or "9 min".
 std::string rough_seconds(double seconds);
 
 class TimeLeft {
  public:
   using Phase = const void*;  // any address that tells the running phases apart
 
-  // Phases are expected in the order of their first call; a later one changes the seconds.
+  // Plans `seconds` for the phase `name`, or changes its plan. Phases come in order of first call.
   void expect(const std::string& name, double seconds);
 
-  // Takes `seconds`, or all, from what is expected under that name. If that name is expected at
-  // all, those before it will not come any more. Phases may run within each other.
+  // Starts a phase that uses `seconds` (default: all) of the time planned for `name`. If `name` is
+  // in the plan, the phases planned before it are dropped. Phases may be nested.
   void begin(Phase phase, const std::string& name, std::optional<double> seconds, double now);
   void advance(Phase phase, double share);
   void end(Phase phase, double now);
 
   // Whether enough of the plan has run to tell how fast this machine is.
   bool knows_pace(double now) const;
-  // Absent until a phase is expected.
+  // Returns the estimated seconds until the whole run ends; nullopt before the first expect().
   std::optional<double> seconds(double now) const;
-  // Of the work, so that a wrong pace does not change it. It never falls, and stays below 1.
+  // Returns the share of the work that is done, which a wrong pace does not change. It never falls,
+  // and stays below 1. nullopt before the first expect().
   std::optional<double> fraction(double now);
 
  private:
@@ -46,14 +48,14 @@ class TimeLeft {
     double planned = 0, began = 0, share = 0;
   };
 
-  // The seconds of the plan that are done, and those that they took.
+  // Returns the planned seconds of the work done so far, and the real seconds that it took.
   std::pair<double, double> planned_and_taken(double now) const;
   double pace(double now) const;
 
   std::vector<std::pair<std::string, double>> expected_;
   std::map<Phase, Running> running_;
-  double planned_ = 0, taken_ = 0;  // by the planned phases that have ended
-  double unplanned_ = 0;            // what the others have taken, in seconds of the plan
+  double planned_ = 0, taken_ = 0;  // planned and real seconds of the ended, planned phases
+  double unplanned_ = 0;            // time of the ended, unplanned phases, in seconds of the plan
   double fraction_ = 0;
 };
 

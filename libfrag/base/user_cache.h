@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Where a user's programs keep what they can fetch or compute again, and what must last.
+// The user's folders for cached files and for lasting state.
 #pragma once
 
 #include <filesystem>
