@@ -12,18 +12,18 @@
 
 namespace frag::cli {
 
-// An object with a member for each subcommand.
+// Returns a JSON object with the options and the example of each subcommand, by its name.
 Json outline_of(const Command& program);
 
-// As run_program(), but with the one argument --outline, it prints that outline instead.
+// Calls run_program(), unless the only argument is --outline: then it prints outline_of() as JSON.
 int run_helper(Command& program, int argc, char** argv);
 
-// True for `COMMAND --help`, `COMMAND -h`, `help COMMAND` and `--complete ...`, which an outline
-// can answer. `arguments` are the words after the program's name.
+// Whether `arguments`, the words after the program's name, need only an outline: `COMMAND --help`
+// (or -h, --help-all), `help COMMAND`, or `--complete ...`.
 bool asks_only_for_help(const std::vector<std::string>& arguments);
 
-// Gives a subcommand the options of its member in an outline. These options store and check
-// nothing, so the subcommand is fit only for help and completion.
+// Adds the options in `member`, a subcommand's entry in outline_of(), to `command`. These options
+// store and check nothing, so the subcommand can serve only for help and completion.
 void take_outline(Command& command, const Json& member);
 
 }  // namespace frag::cli

@@ -20,17 +20,17 @@ struct PrintStyle {
   bool output_is_data = false;  // results and choices go to standard error too
   bool shows_progress = true;
   bool shows_details = true;
-  // Between lines of progress, if standard error is no terminal; 0: there are none.
+  // The least time between progress lines if standard error is no terminal; 0: print no such lines.
   std::chrono::milliseconds log_pause = std::chrono::seconds(30);
 };
 
-// Listens while it exists.
+// Prints the events of all threads to standard output and standard error while it exists.
 class Printer {
  public:
   explicit Printer(PrintStyle style = {});
   ~Printer();
 
-  // Change it only while no other thread tells events.
+  // Change the style only while no other thread logs events.
   PrintStyle& style() { return style_; }
 
  private:
@@ -43,16 +43,16 @@ class Printer {
 
   PrintStyle style_;
   bool shows_bar_ = false;
-  std::vector<Event> left_out_;              // held back, since more with the same fate may follow
-  Clock::time_point logged_ = Clock::now();  // the last line of any kind
-  const Listener listener_;                  // last, so that it ends first
+  std::vector<Event> left_out_;              // delayed, to merge those with the same reason
+  Clock::time_point logged_ = Clock::now();  // when the last line was printed
+  const Listener listener_;                  // last, so that it is destroyed first
 };
 
-// The line for people, without its end: "warning: ...".
+// Returns the event's text with its prefix, such as "warning: ", and without a newline.
 std::string line_of(const Event& event, const std::string& program);
 
 Json to_json(const Event& event);
-// The inverse, for the kind, the text and whether it is a detail. Absent if `json` is no event.
+// Parses the kind, text and is_detail from the output of to_json(Event); nullopt for other JSON.
 std::optional<Event> event_from_json(const Json& json);
 
 }  // namespace frag::cli

@@ -15,22 +15,21 @@
 
 namespace frag::cli {
 
-// "frag" if that has passed the command on, and else "fragtrain". It is the name in help and
-// errors.
+// Returns the program's name for help and errors: "frag" if frag started it, else "fragtrain".
 std::string name_of_trainer(int argc, char** argv);
 
-// Adds that command with its summary. `example` is written for fragtrain.
+// Adds the trainer's subcommand `name`. "fragtrain" in `example` becomes the name of `program`.
 Command& add_trainer_command(Command& program, const std::string& name, std::string example);
 
-// Adds all commands but those in `kept` as commands of another program; see Command::pass_on().
+// Adds each trainer command not in `kept` as a stub that runs the program find_program(command).
 void pass_on_trainer_commands(
     Command& program, const std::vector<std::string>& kept,
     const std::function<std::string(std::string_view command)>& find_program);
 
-// Adds the same commands from the outlines of those programs, for help and completion alone.
+// Adds the trainer commands in `outline` (see outline_of()), for help and completion only.
 void outline_trainer_commands(Command& program, const Json& outline);
 
-// The groups for training without auto, and on many machines.
+// Groups the commands for labelling and custom, distributed and federated training in the help.
 void group_training_commands(Command& program);
 
 }  // namespace frag::cli
