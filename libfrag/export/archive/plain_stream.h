@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The bytes of a file that may be compressed with gzip, bzip2, xz or zstd. Its checksums are
-// compared when it is read to the end. An object belongs to one thread.
+// Reads a file, and decompresses it if it is gzip, bzip2, xz or zstd. Its checksums are verified
+// when it is read to the end. An object belongs to one thread.
 #pragma once
 
 #include <filesystem>
@@ -18,13 +18,13 @@ class PlainStream {
  public:
   explicit PlainStream(const std::filesystem::path& file);
 
-  // The number of bytes that it has put into `block`: 0 at the end, and -1 if there is a problem().
+  // Reads the next bytes into `block`. Returns their number: 0 at the end, -1 after a problem().
   std::ptrdiff_t read(std::span<char> block);
   const std::string& problem() const { return problem_; }
   bool is_compressed() const;
 
  private:
-  // libarchive does not compare the checksum of gzip, so zlib reads that.
+  // zlib reads gzip files, because libarchive does not verify their checksum.
   std::unique_ptr<gzFile_s, int (*)(gzFile_s*)> gzip_;
   std::unique_ptr<archive, int (*)(archive*)> other_;
   std::string problem_;

@@ -12,14 +12,14 @@ namespace frag {
 
 struct UnpackLimits {
   std::uint64_t members = 2'000'000;
-  // All files together may have `bytes`, and `ratio` times the size of the archive.
+  // The unpacked files may total `bytes` plus `ratio` times the size of the archive.
   std::uint64_t bytes = std::uint64_t{1} << 30;
   std::uint64_t ratio = 100;
 };
 
 struct Unpacked {
-  std::vector<std::string> passed;  // symbolic links and devices, which are not created
-  // If names were not UTF-8: the code page in which they were read, and one of them in UTF-8.
+  std::vector<std::string> passed;  // names of the skipped symbolic links and devices
+  // If names were not UTF-8: the code page in which they were read, and one example in UTF-8.
   std::string code_page{}, recoded_name{};
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// libarchive reads and writes names as UTF-8 only if that is the encoding of the thread's locale.
+// Sets the thread's locale to UTF-8 for a scope. Only then does libarchive treat names as UTF-8.
 #pragma once
 
 #include <clocale>
