@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// NAME.partial/, in which a prediction keeps its results until it has ended, and NAME.partial.csv
-// beside it. The user's records list such folders, so that a withdrawal finds them.
+// The folder NAME.partial/, which caches results so that a prediction can resume, and the table
+// NAME.partial.csv next to it. The user's records list such folders, so a withdrawal finds them.
 //
-// Threads, processes and machines may share one.
+// Threads, processes and machines may share one folder.
 #pragma once
 
 #include <filesystem>
@@ -23,18 +23,20 @@ class KeptResults {
 
   const std::filesystem::path& folder() const { return folder_; }
   std::filesystem::path table() const { return folder_.string() + ".csv"; }
-  // What stands for a dataset in known_copies.h, for the pixels that went to a grid.
+  // The path to pass as `dataset` to known_copies.h, to list the images that were sent to a grid.
   std::filesystem::path original_of_copies() const { return folder_ / "grid"; }
 
-  // `marks` would withdraw its image, and are separated by spaces. Errc::io.
+  // Stores `bytes` under `key`, with its image's withdrawal marks, separated by spaces. Errc::io.
   void put(const std::string& key, const std::string& marks, std::string_view bytes);
   bool has(const std::string& key) const;
-  // Absent also if it is damaged, as after a power cut.
+  // Returns the bytes stored under `key`; nullopt if missing or damaged, as after a power cut.
   std::optional<std::string> get(const std::string& key) const;
-  // With the table. Files of others stay, and so does the list of copies that a grid still has.
+  // Deletes the results and the table, and the folder if it is then empty. Other files stay, such
+  // as the list of copies that a grid still has.
   void remove() const;
 
-  // Its files of results; none if the folder is gone. Errc::io.
+  // files() lists the files of all results, and files_of() only those of withdrawn images. Both
+  // return none if the folder is gone. Errc::io.
   std::vector<std::filesystem::path> files() const;
   std::vector<std::filesystem::path> files_of(const Marks& withdrawn) const;
 
@@ -45,7 +47,7 @@ class KeptResults {
   std::once_flag listed_;
 };
 
-// Whether the file lies in such a folder.
+// Whether the path has the form NAME.partial/KEY.kept, that of a result in KeptResults.
 bool is_kept_result(const std::filesystem::path& file);
 
 }  // namespace frag

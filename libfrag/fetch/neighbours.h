@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Source files by their place in the store, to find those that one request can bring. A plain
-// value: callers that share one must lock.
+// Indexes source files by shard and offset, to find those that one range request can fetch
+// together. Not thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -21,14 +21,14 @@ class Neighbours {
     std::uint64_t bytes = 0;  // most bytes from the start of the first to the end of the last
   };
 
-  // `source` is a number by which the caller finds the file again.
+  // Adds a file, unless it is empty. `source` is the number that the take functions return for it.
   void add(const SourceFile& file, std::uint32_t source);
 
-  // Removes the first file and returns its source; nullopt if there is none.
+  // Removes the file with the lowest shard and offset, and returns its source; nullopt if none.
   std::optional<std::uint32_t> take_first();
 
-  // Removes `file`, if it is there, and the files within reach of it. Returns the sources of those.
-  // No two of all these files overlap.
+  // Removes `file`, if present, and its neighbours in the same shard within `reach`. Returns the
+  // sources of the neighbours only. None of these files overlap.
   std::vector<std::uint32_t> take_around(const SourceFile& file, const Reach& reach);
 
  private:

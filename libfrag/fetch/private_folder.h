@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A folder for images that this machine must not keep. If its process is killed, the next one that
-// needs such a folder removes it.
+// A temporary folder for images that this machine must not keep. If its process is killed, the next
+// process that needs such a folder removes it.
 #pragma once
 
 #include <filesystem>
@@ -10,7 +10,7 @@
 
 namespace frag {
 
-// Lies next to the cache of sources, and only this user can enter it. Errc::io.
+// A temporary folder next to the cache of sources, which only this user can enter. Errc::io.
 class PrivateFolder {
  public:
   PrivateFolder();
@@ -25,7 +25,7 @@ class PrivateFolder {
   const FileLock lock_;
 };
 
-// Removes those whose process has ended. A failure is Errc::io only if that must be certain.
+// Removes the PrivateFolders of ended processes. Only `certain` throws Errc::io if one remains.
 enum class Removal { attempted, certain };
 void remove_abandoned_folders(Removal removal = Removal::attempted);
 

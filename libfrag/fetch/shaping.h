@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Fragments as a network takes them. A mirror that makes them so sends no more than the network's
-// input, and the pixels are those that the worker would have made. Pure functions.
+// Renders fragments in the shape of a network's input. A mirror that does this sends no more than
+// that input, and the pixels equal those that the worker would have made. Pure functions.
 #pragma once
 
 #include <cstdint>
@@ -16,22 +16,22 @@ namespace frag {
 struct Shaping {
   static constexpr std::uint64_t kMostBytes = std::uint64_t{4} << 20;
 
-  InputShape shape;                      // without a window
-  std::optional<std::uint64_t> turns{};  // as ReadRequest::free_turns
+  InputShape shape;                      // its `window` must be 0
+  std::optional<std::uint64_t> turns{};  // seed of random angles, as ReadRequest::free_turns
 
   bool operator==(const Shaping&) const = default;
 
-  // Of the pixels of one fragment.
+  // Returns the size of one rendered fragment's pixels.
   std::uint64_t bytes() const {
     return static_cast<std::uint64_t>(shape.edge * shape.edge * shape.channels * shape.bits / 8);
   }
-  // The fragment at a position of a sample, from the pixels of its source.
+  // Renders fragment `id` in `shape`. With `turns`, its `position` in the sample picks its angle.
   Image render(const Catalog& catalog, const DecodedSource& source, FragmentId id,
                std::uint64_t position) const;
 };
 
-// The fragment at this position of a sample, for the seed ReadRequest::free_turns; nullopt if it
-// keeps its angle.
+// Returns the angle and frame of fragment `id` after a random rotation, which `seed` and its
+// `position` in the sample decide. nullopt if it does not fit there, and so keeps its own angle.
 std::optional<TileView> free_view(const Catalog& catalog, std::uint64_t seed,
                                   std::uint64_t position, FragmentId id);
 

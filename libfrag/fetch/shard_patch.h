@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Builds the tars of a dataset's new version from the images and masks that an older copy has, and
-// fetches only the others.
-//
-// Thread-safe.
+// fetches only the others. Thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -20,14 +18,14 @@ namespace frag {
 
 class ShardPatcher {
  public:
-  // Both must outlive this object.
+  // `wanted` is the new version, and `old` the local copy. Both must outlive this object.
   ShardPatcher(const Catalog& wanted, const DatasetFolder& old);
 
-  // The bytes of `shard` that write() need not fetch; 0 if it cannot be built from its files.
+  // Returns how many bytes of `shard` write() need not download; 0 if write() cannot build it.
   std::uint64_t local_bytes(const Shard& shard) const;
 
-  // Writes a shard with local bytes to `path`, after what an interrupted call has left there. Does
-  // not verify the whole. `step` gets the bytes that are fetched. Errors as FileTransfer::fetch().
+  // Builds a shard with local_bytes() > 0 at `path`, resuming a partial file. Does not verify the
+  // whole shard. `step` gets the size of each downloaded file. Errors as FileTransfer::fetch().
   void write(const Shard& shard, const std::filesystem::path& path, FileTransfer& transfer,
              const std::function<void(std::uint64_t)>& step) const;
 
@@ -36,7 +34,7 @@ class ShardPatcher {
 
   const DatasetFolder& old_;
   std::map<std::string, std::uint32_t> local_;  // a source of `old`, by SHA-256 of its files
-  // The files of the tars that can be built, in their order, by the tar's name.
+  // For each tar that can be built, by its name: its files in their order.
   std::map<std::string, std::vector<SourceFile>> members_;
 };
 

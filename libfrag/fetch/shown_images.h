@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The list of which file in a folder shows which images. By it, a withdrawal finds what to delete,
-// also among the earlier outputs that were moved aside (libfrag/base/output_file.h).
+// Lists which images each output file in a folder shows. A withdrawal uses the list to find what to
+// delete, also among the earlier outputs that were moved aside (libfrag/base/output_file.h).
 //
 // Processes may share a list; an object belongs to one thread.
 #pragma once
@@ -19,13 +19,13 @@
 
 namespace frag {
 
-// The list of a result or a study lies in its folder. Programs take every file in a folder of maps
-// for a map, so that list lies in the user's record.
+// The file name of the ShownImages list in the folder of a result or study. The list for a folder
+// of maps lies in the user's record instead, since other programs take every file there for a map.
 inline constexpr const char* kShownImages = "shown.jsonl";
 
-// Among marks, it stands for an image that has none.
+// Stands in ShownImages::Entry::marks for an image whose withdrawal marks are unknown.
 inline constexpr const char* kUnknownImage = "?";
-// As marks, for a file that no withdrawal deletes.
+// The ShownImages::Entry::marks of a file that shows no image, so that no withdrawal deletes it.
 inline constexpr const char* kNoImage = "-";
 
 // The warning that a withdrawal adds to the record of a study.
@@ -36,8 +36,8 @@ inline constexpr const char* kLossOfStudy =
 class ShownImages {
  public:
   struct Entry {
-    std::string marks;    // that would withdraw any of its images, separated by spaces
-    std::string bytes{};  // of the file as it was written; empty if that is not known
+    std::string marks;    // the withdrawal marks of the file's images, separated by spaces
+    std::string bytes{};  // the file's size when it was written, in decimal; empty: unknown
 
     bool operator==(const Entry&) const = default;
   };
@@ -45,31 +45,31 @@ class ShownImages {
   ShownImages(PlaceKind kind, std::filesystem::path folder);
   const std::filesystem::path& folder() const { return folder_; }
 
-  // Call it before the file of that name in the folder is written. It records the place. Errc::io.
+  // Lists `file` and records the folder for withdrawals. Call it before writing the file. Errc::io.
   void add(const std::string& file, const Entry& entry);
 
-  // Lists a file, and has it written by the rule for outputs. `writer` gets a name, at which it
-  // must put a complete file or none. Returns the path of the file. Errc::io.
+  // Lists `file`, has `writer` write it, moves a different earlier file aside, and returns the
+  // path. `writer` must create a complete file at the path that it gets, or none. Errc::io.
   std::filesystem::path write(const std::string& file, const std::string& marks,
                               const std::function<void(const std::filesystem::path&)>& writer);
 
-  // What the list says of a file. Errors as find().
+  // Returns the list's entry for `file`; nullopt if it is not listed. Errors as find().
   std::optional<Entry> entry_of(const std::string& file);
   bool has_changed(const std::string& file, const Entry& entry) const;
 
-  // Moves a file aside, lists it there with that entry, and tells so once. With --force, it deletes
-  // the file. Errc::io.
+  // Moves `file` to frag-earlier-NUMBER/, lists it there with `entry`, and logs one note per such
+  // folder. With --force, deletes the file instead. Errc::io.
   void move_aside(const std::string& file, const Entry& entry);
 
   struct Found {
-    std::vector<std::string> withdrawn;  // files that show such an image
-    std::vector<std::string> changed;    // files that did so, but now have another size
-    std::vector<std::string> unknown;    // files that exist, and may show any
+    std::vector<std::string> withdrawn;  // files that show a withdrawn image
+    std::vector<std::string> changed;    // files that showed one, but whose size has changed since
+    std::vector<std::string> unknown;    // existing files with an image whose marks are unknown
   };
-  // Errc::io; Errc::bad_input if the list is damaged.
+  // Finds the files that may show withdrawn images. Errc::io; Errc::bad_input for a damaged list.
   Found find(const Marks& withdrawn);
 
-  // Deletes the files that show them, and all their names from the list. Errors as find().
+  // Deletes and unlists the unchanged files that show withdrawn images. Errors as find().
   void erase(const Marks& withdrawn);
 
  private:
@@ -78,9 +78,9 @@ class ShownImages {
   const PlaceKind kind_;
   const std::filesystem::path folder_, list_;
   std::optional<bool> is_recorded_;
-  std::uint64_t read_ = 0;  // bytes of the list
+  std::uint64_t read_ = 0;  // bytes of the list that have been read
   std::map<std::string, Entry> entries_;
-  std::filesystem::path told_;  // the last folder to which files have moved
+  std::filesystem::path told_;  // the frag-earlier-NUMBER folder that the last note named
 };
 
 }  // namespace frag

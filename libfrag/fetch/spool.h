@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Fragments that mirrors have rendered, kept on disk so that they can be read again in any order.
-//
 // One thread at a time.
 #pragma once
 
@@ -17,7 +16,7 @@ namespace frag {
 
 class Spool {
  public:
-  // Its file is in `folder` but has no name, so it goes away with the process. Errc::io.
+  // Creates a file in `folder` and unlinks it, so that it goes away with the process. Errc::io.
   explicit Spool(const std::filesystem::path& folder);
 
   std::uint64_t size() const { return entries_.size(); }
@@ -25,7 +24,6 @@ class Spool {
   // Appends a fragment. Errc::io if the disk is full.
   void add(const EncodedFragment& fragment);
 
-  // The fragment that was added as number `index`, from 0.
   EncodedFragment at(std::uint64_t index);
 
  private:

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Asks mirrors whether images of a dataset's version were withdrawn, since a copy among them may
-// lag behind. They are asked in the background, so that a slow one does not hold up the work.
+// Asks each mirror whether images of a dataset's version were withdrawn, since some mirrors may be
+// outdated copies. Requests run in the background, so a slow mirror does not hold up the work.
 //
-// The check at a mirror passes, fails, or cannot be made. The last is always told as a warning, at
-// the latest by the destructor. Thread-safe.
+// At each mirror, the check passes, fails, or cannot be made. A check that cannot be made is always
+// logged as a warning, at the latest by the destructor. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -19,12 +19,12 @@ namespace frag {
 
 class WithdrawalCheck {
  public:
-  // How long after its question an answer is waited for. A later one is still heeded.
+  // The timeout for a mirror's answer, from the request on. A later answer still counts.
   static constexpr std::chrono::seconds kPatience{21};
 
-  // `client` has the credentials of the transfer. `catalog` is that of the version `id`, and must
-  // outlive this object. Without one, the check fails if the version has ended after any
-  // withdrawal.
+  // Checks the version `id` at the mirrors `urls`, with the credentials in `client`. That version's
+  // `catalog` must outlive this object. If it is null, the check fails if a mirror has stopped
+  // serving the version and knows of any withdrawal.
   WithdrawalCheck(const std::vector<std::string>& urls, http::ClientOptions client, std::string id,
                   const Catalog* catalog);
   // Deletes withdrawn images from the caches, which the work may have filled since an answer came.
@@ -32,19 +32,19 @@ class WithdrawalCheck {
   WithdrawalCheck(const WithdrawalCheck&) = delete;
   WithdrawalCheck& operator=(const WithdrawalCheck&) = delete;
 
-  // Asks all mirrors that have no open question, but not those whose flag in `skipped` is set. It
-  // waits briefly for their answers, and then calls heed().
+  // Asks each mirror that has no pending request and whose flag in `skipped` is not set. Waits up
+  // to 0.5 s for the answers, and throws as heed() if the check has failed.
   void ask(const std::vector<bool>& skipped = {});
 
-  // Throws Withdrawn if the check has failed so far, or Errc::refused if a mirror has refused the
-  // credentials. Cheap enough for every fragment.
+  // Throws Withdrawn if a mirror has reported a withdrawal that affects this version, or
+  // Errc::refused if one has refused the credentials. Never waits; cheap enough per fragment.
   void heed();
   bool has_failed() const;
 
-  // Waits for the open answers, but not for an address at which nobody listens, and calls heed().
+  // Waits for pending answers of reachable mirrors, up to `patience` after asking; calls heed().
   void await(std::chrono::milliseconds patience);
 
-  // Call it before a result is handed over. It awaits the answers, and warns of the missing ones.
+  // Calls await(), and warns of mirrors that have not answered. Call it before delivering a result.
   void conclude(std::chrono::seconds patience = kPatience);
 
  private:

@@ -17,20 +17,20 @@ namespace frag {
 
 class FileCache;
 
-// Deletes those images from this cache of sources. Errc::io.
+// Deletes the source images with these withdrawal marks from `cache`. Errc::io.
 void forget_withdrawn_sources(const Marks& marks, const FileCache& cache);
 
-// For readers of mirrors: deletes them from all caches, and warns of those that fail.
+// For readers of mirrors: deletes the withdrawn images from all caches, and warns of failures.
 void forget_in_caches(const Marks& marks);
 
-// What a folder is, by its files, and the stopped predictions in it. Errc::usage if it is none that
-// a withdrawal can clear.
+// Returns the places of images that `folder` is or holds: results, a study, a site, features or
+// stopped predictions. Errc::usage if the folder is none of these, so a withdrawal cannot clear it.
 std::vector<ImagePlace> places_at(const std::filesystem::path& folder);
 
 struct Clearing {
   Marks marks;
-  std::filesystem::path dataset{};  // which loses them itself
-  std::vector<ImagePlace> given{};  // besides the usual and the recorded ones
+  std::filesystem::path dataset{};  // the dataset being withdrawn from; the caller changes it
+  std::vector<ImagePlace> given{};  // places to clear besides the default and the recorded ones
   bool dry_run = false;
 };
 
@@ -38,7 +38,7 @@ struct Cleared {
   std::uint64_t feature_files = 0;
   std::vector<std::string> notes{};
   std::vector<std::string> problems{};  // why a place was not cleared, or could not be checked
-  std::vector<ImagePlace> named{};      // those that are the user's to clear, and may hold them
+  std::vector<ImagePlace> named{};      // places that may hold the images; the user must clear them
 };
 
 Cleared clear_places(const Clearing& clearing);
@@ -48,8 +48,8 @@ struct RemainingCopy {
   std::string reason;
 };
 
-// Deletes the copies that commands have made of the dataset for training. Returns those whose
-// deleting has failed; the list keeps them for the next call.
+// Deletes the copies that commands have made of the dataset for training, and appends what it did
+// to `notes`. Returns the copies that it failed to delete; they stay listed for the next call.
 std::vector<RemainingCopy> delete_known_copies(const std::filesystem::path& dataset,
                                                std::vector<std::string>& notes);
 

@@ -11,10 +11,10 @@
 
 namespace frag {
 
-// The name of the folder that holds a copy on this machine.
+// The folder name of every local copy of a dataset; delete_copy() refuses any other folder.
 inline constexpr char kFolderOfCopy[] = "copy.frag";
 
-// Either a folder of this machine, or a copy on a grid.
+// A dataset's copy: either a local `folder`, or the copy `id` on the grid at `address`.
 struct KnownCopy {
   std::filesystem::path folder = {};
   std::filesystem::path invitation = {};
@@ -22,19 +22,19 @@ struct KnownCopy {
   bool operator==(const KnownCopy&) const = default;
 };
 
-// Errc::bad_input if the file is damaged.
+// Returns the copies listed in DATASET.copies.json, if it exists. Errc::bad_input if it is damaged.
 std::vector<KnownCopy> known_copies(const std::filesystem::path& dataset);
 
-// Call these before the copy is made, and after it is deleted. Errc::io.
+// Add a copy to the dataset's list before making it, and remove it after deleting it. Errc::io.
 void remember_copy(const std::filesystem::path& dataset, const KnownCopy& copy);
 void forget_copy(const std::filesystem::path& dataset, const KnownCopy& copy);
 
-// On a grid, this also stops the jobs that read it, and returns those that keep their weights.
-// Errors as http::read_invitation() and http::Client; Errc::io.
+// Deletes a copy. On a grid, this also stops the jobs that read the copy, and returns the ids of
+// those that keep their weights. Errors as http::read_invitation() and http::Client; Errc::io.
 std::vector<std::int64_t> delete_copy(const KnownCopy& copy);
 
-// A grid's backup may bring back the copies that were deleted there, so the user's record keeps
-// them. Returns a sentence for each grid that fails. One whose invitation is gone gets a note.
+// Deletes the dataset's already deleted copies on grids again, since a backup may have restored
+// them. Returns a message for each grid that fails. Only logs a note if an invitation file is gone.
 std::vector<std::string> delete_copies_again(const std::filesystem::path& dataset);
 
 std::string describe(const KnownCopy& copy);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A dataset for other people's machines: it has only the sources that their work needs, and
-// numbers instead of the names of files and groups. Its files are stripped of their metadata.
+// Writes an anonymised copy of a dataset for other people's machines: only the sources that their
+// work needs, with numbers instead of the names of files and groups, and without metadata.
 #pragma once
 
 #include <cstdint>
@@ -17,26 +17,26 @@ namespace frag {
 
 struct CopiedSource {
   std::uint32_t source = 0;
-  std::string split = {};  // empty: its own
-  std::string group = {};  // the same
+  std::string split = {};  // in the copy; empty: the source's own split
+  std::string group = {};  // in the copy; empty: the source's own group
 };
 
-// Upright fragments instead of those that were cut, for sources that have one class each.
+// If set, the copy has this tiling at 0 degrees instead of the dataset's. For one-class sources.
 using CopiedFragments = std::optional<TilingSpec>;
 
 struct CopyOptions {
-  // The classes of the masks, in the order that they get. Empty: the masks stay behind.
+  // The classes of the masks, in their order in the copy. Empty: the masks are not copied.
   std::vector<std::string> mask_classes = {};
-  // Only for a copy that never leaves this machine: `copy` keeps the bytes of the files, and
-  // `in_place` also refers to those that the dataset uses in place.
+  // Change this only for a copy that stays on this machine: `copy` keeps the files' metadata, and
+  // `in_place` also refers to the files that the dataset uses in place instead of storing them.
   Storage storage = Storage::strip;
 };
 
-// The same classes, but no path, pattern or expression, since these may name people.
+// Returns `rule` without its paths, file patterns and expression, since these may name people.
 LabelRule without_paths(LabelRule rule);
 
-// Replaces `folder`. The sources keep the order of the list, and equal arguments give an equal id.
-// Errors as DatasetFolder::read_source(); Errc::io; Errc::interrupted.
+// Replaces `folder` with an anonymised dataset of `sources`, in that order. Equal arguments give an
+// equal id. Errors as DatasetFolder::read_source(); Errc::io; Errc::interrupted.
 void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
                          const CopiedFragments& fragments, const std::filesystem::path& folder,
                          const CopyOptions& options = {});
