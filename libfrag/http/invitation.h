@@ -16,21 +16,21 @@ namespace frag::http {
 struct Invitation {
   std::string name;
   std::string address;      // https://HOST:PORT
-  std::string certificate;  // in PEM; the only one to trust there
+  std::string certificate;  // in PEM; the only one to trust at `address`
   std::string token;
-  bool of_grid = false;  // it is for jobs in rounds, not for a job of sites
+  bool of_grid = false;  // true: for distributed jobs in rounds; false: for federated sites
   std::vector<ServerAccess> mirrors = {};
 
   bool operator==(const Invitation&) const = default;
 };
 
-// Whether it has 1 to 64 letters, digits, - and _, as the name and the token of an invitation must.
+// Whether `name` has 1 to 64 letters, digits, - and _, as an invitation's name and token must.
 bool is_plain_name(const std::string& name);
 
 Json to_json(const Invitation& invitation);
-// Errc::bad_input begins with `what`.
+// Parses and validates an invitation. Throws Errc::bad_input, whose message begins with `what`.
 Invitation invitation_from_json(const Json& json, const std::string& what);
-// Errors as read_file(), and Errc::bad_input.
+// Reads an invitation file. Errors as read_file(); Errc::bad_input if it is no valid invitation.
 Invitation read_invitation(const std::filesystem::path& file);
 
 }  // namespace frag::http

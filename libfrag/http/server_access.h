@@ -15,9 +15,9 @@
 namespace frag::http {
 
 struct ServerAccess {
-  std::string address;           // http:// or https://; it stands for all paths below it
+  std::string address;           // http:// or https://; covers all paths below it
   std::string token = {};        // empty: none
-  std::string certificate = {};  // in PEM, the only one to trust there; empty: the usual ones
+  std::string certificate = {};  // in PEM, the only one to trust there; empty: the system's
 
   bool operator==(const ServerAccess&) const = default;
 };
@@ -25,10 +25,11 @@ struct ServerAccess {
 // Whether the text can be sent in a header: it is printable ASCII without spaces.
 bool is_token(std::string_view text);
 
-// Each `certificate` is still the name of its file. Errc::bad_input begins with `what` and names
-// the line, but never quotes it.
+// Parses lines of "ADDRESS TOKEN [CERTIFICATE]". Each `certificate` in the result is a file name,
+// not PEM. Errc::bad_input begins with `what` and gives the line's number, but never its text.
 std::vector<ServerAccess> parse_mirror_tokens(std::string text, const std::string& what);
-// Also reads the certificates, which are named relative to the file. Further errors as read_file().
+// Reads a file for parse_mirror_tokens(), and loads the certificates that it names relative to its
+// own folder. Errors as read_file(), and Errc::bad_input.
 std::vector<ServerAccess> read_mirror_tokens(const std::filesystem::path& file);
 
 }  // namespace frag::http

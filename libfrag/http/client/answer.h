@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A server's answer, and the error that it means.
+// An HTTP response as a client sees it, and the errors for its status codes.
 #pragma once
 
 #include <chrono>
@@ -20,7 +20,7 @@ class AnswerError : public Error {
               std::optional<std::chrono::seconds> retry_after)
       : Error(code, message), status_(status), retry_after_(retry_after) {}
   int status() const { return status_; }
-  // The wait that the server states, capped at one hour.
+  // The delay that the server asks for before a retry, capped at one hour; nullopt if none.
   std::optional<std::chrono::seconds> retry_after() const { return retry_after_; }
 
  private:

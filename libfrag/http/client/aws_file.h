@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The syntax of ~/.aws/config and ~/.aws/credentials. Pure functions.
+// Parses ~/.aws/config and ~/.aws/credentials. Pure functions.
 #pragma once
 
 #include <map>
@@ -13,11 +13,11 @@ namespace frag::http {
 // Values by key in lower case. A key that is indented below `s3 =` is "s3.KEY".
 using AwsSection = std::map<std::string, std::string>;
 
-// The sections by name; `[profile  "my lab"]` is "profile my lab". Each also has the keys of
-// [DEFAULT]. Errc::bad_input with `path` and the number of the line, whose text may be secret.
+// Returns the sections by name (`[profile  "my lab"]` is "profile my lab"), each with the keys of
+// [DEFAULT] too. Errc::bad_input gives `path` and the line number, since the text may be secret.
 std::map<std::string, AwsSection> parse_aws_file(std::string_view text, const std::string& path);
 
-// `text` split as a shell would, without any expansion; empty if a quote is not closed.
+// Splits `text` into words as a shell would, without any expansion; empty if a quote is not closed.
 std::vector<std::string> shell_words(const std::string& text);
 
 }  // namespace frag::http

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The tokens and certificates that this process has for private servers: those in the file
-// $FRAG_MIRROR_TOKENS, and those of an invitation. Every request looks here, so each goes to its
-// own server alone, whichever addresses a job names. Thread-safe.
+// The tokens and certificates that this process has for private servers, from the file
+// $FRAG_MIRROR_TOKENS and from an invitation. Every request looks up its URL here, so a token goes
+// only to its own server, whichever addresses a job names. Thread-safe.
 #pragma once
 
 #include <string>
@@ -12,16 +12,16 @@
 
 namespace frag::http {
 
-// Replaces the servers of the invitation, and reads the file again. Errors as read_mirror_tokens();
-// Errc::bad_input for an invalid address.
+// Replaces the known servers with `invited` and those in the file $FRAG_MIRROR_TOKENS, which it
+// reads again. Errors as read_mirror_tokens(); Errc::bad_input for an invalid address.
 void know_servers(const std::vector<ServerAccess>& invited);
 
-// The entry with the URL's scheme, host and port and the longest matching path; an empty one if
-// there is none. The file wins over the invitation. Errors as know_servers().
+// Returns the credentials known for the URL's scheme, host, port and longest matching path; empty
+// ones if none match. $FRAG_MIRROR_TOKENS wins over the invitation. Errors as know_servers().
 ServerAccess known_server(const std::string& url);
 
-// Whether requests for that address may carry a token, a password or a key. `token` is the client's
-// own. Errors as know_servers().
+// Whether requests to `url` may carry a token, a password or a key. `token` is the client's own
+// bearer token, or empty. Errors as know_servers().
 bool sends_credentials(const std::string& url, const std::string& token);
 
 }  // namespace frag::http

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The headers in which a server says how long to wait. Pure functions.
+// Reads how long a server asks its clients to wait before a retry. Pure functions.
 #pragma once
 
 #include <chrono>
@@ -11,12 +11,12 @@
 
 namespace frag::http {
 
-// The wait that Retry-After, RateLimit, RateLimit-Reset or X-RateLimit-Reset states, in this order.
-// Points in time count from the header Date, or from `now` if there is none. Names are lower case.
+// Returns the wait in Retry-After, RateLimit, RateLimit-Reset or X-RateLimit-Reset, tried in this
+// order. Dates count from the header Date, or else from `now`. Keys of `headers` are lower case.
 std::optional<std::chrono::seconds> stated_wait(const std::map<std::string, std::string>& headers,
                                                 std::time_t now);
 
-// Empty if there is none.
+// Returns the value of the header `name`, given in lower case; empty if it is missing.
 std::string header_of(const std::map<std::string, std::string>& headers, const char* name);
 
 }  // namespace frag::http

@@ -10,11 +10,11 @@
 
 namespace frag::http {
 
-// Sends the method, path, query and body of `request` to 127.0.0.1, with `headers` instead of its
-// own. HttpError 411 for a body without a length, and 503 if that server does not answer.
+// Forwards `request` to 127.0.0.1:`port` with `headers` instead of its own, and returns the
+// streamed answer. HttpError 411 for a body without a length, and 503 if no server answers.
 Response relay(const Request& request, int port, const HeaderLines& headers);
 
-// The whole body, also of a response that is streamed.
+// Returns the whole body of `response`, reading its stream to the end if it has one.
 std::string body_of(const Response& response);
 
 }  // namespace frag::http
