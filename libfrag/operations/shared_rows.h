@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Rows that several commands have. Their variables must outlive the command.
+// Adds the options that several commands share. Their variables must outlive the command.
 #pragma once
 
 #include <string>
@@ -14,8 +14,8 @@ void add_views(cli::Command& command, int& views);
 void add_target_accuracy(cli::Command& command, double& target);
 cli::Option add_precision(cli::Command& command, const cli::Value& name);
 
-// The invitation to a grid whose workers do `work`, such as "compute". With `workers_only`, also
-// the flag that keeps this machine free.
+// Adds --invitation, whose help says that the grid's workers do `work`, such as "compute". Unless
+// `workers_only` is null, also adds --workers-only, which keeps this machine from computing.
 void add_grid(cli::Command& command, const cli::Value& invitation, const std::string& work,
               bool* workers_only = nullptr);
 
@@ -23,8 +23,8 @@ void add_grid(cli::Command& command, const cli::Value& invitation, const std::st
 struct EncoderValues {
   cli::Value from, model, input, pooling, depths, precision, features;
 };
-// With `has_default`, the command takes DINOv2-S and chooses its depths. Otherwise it requires an
-// encoder.
+// Adds --from and the other options of a pretrained encoder. With `has_default`, the help names
+// DINOv2-S and chosen depths as the defaults; otherwise --from is required.
 void add_encoder(cli::Command& command, const EncoderValues& values, bool has_default);
 
 }  // namespace frag::operations

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a study is asked to do. The rows in study.cc explain the members.
+// The settings of `frag study`. The help texts in libfrag/operations/study.cc explain the members.
 #pragma once
 
 #include <cstddef>

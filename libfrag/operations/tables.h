@@ -19,7 +19,7 @@
 
 namespace frag::operations {
 
-// These add the settings that <frag/model.h> takes as arguments of its calls.
+// Measuring, Reporting and Exporting add to their options what <frag/model.h> takes as arguments.
 struct Measuring : PredictOptions {
   std::string masks{};
 };
@@ -30,7 +30,7 @@ struct Exporting : ExportOptions {
   std::filesystem::path file{};
 };
 
-// Each adds the rows of its operation to `command`, bound to the members of `options`.
+// Each describe() adds an operation's options to `command`, bound to the members of `options`.
 void describe(cli::Command& command, TrainOptions& options);
 void describe(cli::Command& command, PredictOptions& options);
 void describe(cli::Command& command, Measuring& options);
