@@ -9,8 +9,7 @@
 
 namespace frag::rounds {
 
-// The weights and results that the job will keep for certain, if its first weights have `first`
-// bytes.
+// Returns the least bytes of weights and results that a job keeps; `first` is its weights' size.
 std::uint64_t bytes_to_keep(const JobSpec& spec, std::uint64_t first);
 
 }  // namespace frag::rounds

@@ -12,14 +12,14 @@
 
 namespace frag::rounds {
 
-// How the files of a lease travel. Its keys stand in the lease.
+// The sizes and limits for the transfers of a task. They are top-level keys of the lease's JSON.
 struct Travel {
   static constexpr int kMostConnections = 8, kMostPieces = 4;
 
-  std::uint64_t weights_bytes = 0;  // of the version's file
-  std::uint64_t step_bytes = 0;     // of the step from one version to the next, if there are steps
-  int connections = 1;              // that the worker may use at once
-  double beat_s = 0;                // between two heartbeats; 0: a third of the lease
+  std::uint64_t weights_bytes = 0;  // size of the file of the task's weights
+  std::uint64_t step_bytes = 0;     // size of the update from one version to the next; 0: none
+  int connections = 1;              // the most that the worker may use at once
+  double beat_s = 0;                // seconds between heartbeats; 0: a third of the lease
 
   bool operator==(const Travel&) const = default;
 };
@@ -29,7 +29,7 @@ Travel travel_in(const Json& lease);
 
 // What a heartbeat says about its task.
 struct Beat {
-  std::string trouble = {};  // why the worker cannot begin or continue so far
+  std::string trouble = {};  // why the worker cannot begin or continue; empty if it can
   std::string phase = {};    // "download" | "compute" | "upload"; empty if it does not say
   std::optional<std::int64_t> done = {};  // any count that grows while the task makes progress
 };
@@ -37,8 +37,8 @@ struct Beat {
 Json to_json(const Beat& beat);
 Beat beat_from_json(const Json& json);
 
-// What a task has cost its worker. The download is that of weights, images and batches, and its
-// seconds are those in which the computing waited for it.
+// The time and traffic that a task has cost its worker. Downloads comprise weights, images and
+// batches; download_s counts only the seconds in which the computation waited for them.
 struct Spent {
   double download_s = 0;
   std::uint64_t download_bytes = 0;
@@ -52,13 +52,13 @@ struct Spent {
 Json to_json(const Spent& spent);
 Spent spent_from_json(const Json& json);
 
-// A worker's link as it has measured it.
+// The bandwidth and latency between a worker and its aggregator, as the worker has measured them.
 struct Link {
   double down = 0, up = 0;  // bytes per second
   double round_trip = 0;    // seconds
 };
 
-// The bytes that /v1/probe sends, and the most that it takes.
+// The size of the download from /v1/probe, and the largest upload that it accepts.
 inline constexpr std::uint64_t kBytesOfProbe = std::uint64_t{1} << 20;
 
 Json to_json(const Link& link);

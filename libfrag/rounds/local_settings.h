@@ -12,8 +12,8 @@ namespace frag::rounds {
 
 Json to_json(const TrainSpec& local);
 
-// Throws Errc::bad_input that begins with `what` and names the key. That includes unknown keys,
-// because a worker that ignored one would train differently from the others.
+// Parses a job's training settings. Errc::bad_input begins with `what` and names the key. Unknown
+// keys are errors too, because a worker that ignored one would train differently from the others.
 TrainSpec local_from_json(const Json& json, const std::string& what);
 
 }  // namespace frag::rounds

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the aggregator and its results know of the key "seen" in a model card, which lists the
-// sources that a network has seen (libfrag/dataset/provenance/seen_sources.h).
-//
-// Pure functions; any thread.
+// Handles the key "seen" of model cards in results and at the aggregator. The key lists the sources
+// that a network has seen (libfrag/dataset/provenance/seen_sources.h). Pure functions; any thread.
 #pragma once
 
 #include <string>
@@ -13,15 +11,15 @@
 
 namespace frag::rounds {
 
-// The card of a result: the list may be long, and the weights have it.
+// Returns `card` without "seen", for a result: that list may be long, and the weights have it.
 Json without_seen(Json card);
 
-// What a result with this report may come from. 0: the job's dataset. 1: other images, but none
-// that the job reserves. 2: any images.
+// Returns which images a result with this report may have been trained on. 0: the job's dataset. 1:
+// other images, but none that the job reserves. 2: any images.
 int unrecorded_in(const Json& report);
 
-// The header of `weights`, whose newest training says at least that. It keeps its length, and is
-// unchanged if the weights list nothing.
+// Returns the header of `weights` with the "unrecorded" level (0 to 2) of its newest training
+// raised to at least `unrecorded`. The length stays. A header without that key is unchanged.
 std::string header_with_unrecorded(const WeightsReader& weights, int unrecorded);
 
 }  // namespace frag::rounds

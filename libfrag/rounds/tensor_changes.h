@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Measures how far a result moves each tensor of the weights that its task began with, and refuses
-// what no training could have made of them. coordination/screening.h compares the sizes with those
-// of other results.
+// Measures how much a result changes each tensor of its task's weights, and refuses changes that no
+// training could cause. coordination/screening.h compares the sizes with those of other results.
 //
 // Immutable after construction: any number of threads may measure.
 #pragma once
@@ -15,13 +14,13 @@
 
 namespace frag::rounds {
 
-// What the size of a change means for one tensor.
+// The reference values against which the change of one tensor is judged.
 struct TensorScale {
   std::string name;
   double norm = 0;  // L2 norm of the weights
-  double unit = 0;  // that of a tensor of ones, or `norm` if that is larger
-  // Parameters, their averages and the optimizer's memory. Their changes shrink as the loss does,
-  // and a single hard batch may then make one a hundred times longer than those of other nodes.
+  double unit = 0;  // L2 norm of a tensor of ones of this shape, or `norm` if that is larger
+  // True for parameters, their averages and the optimizer's state. Their changes shrink with the
+  // loss, and one hard batch may then make a change a hundred times larger than on other nodes.
   bool follows_gradients = false;
 };
 
@@ -37,9 +36,9 @@ class ChangeMeter {
 
   const std::vector<TensorScale>& scales() const { return scales_; }
 
-  // For a result that passed check_result(). Faults are a negative variance, and a change above
-  // `factor` times TensorScale::unit; buffers and counters, which may grow far beyond their first
-  // values, have 10,000 times as much. Uses 1 MiB of memory. Errors as ResultReader.
+  // Returns the L2 norm of each tensor's change in a result that passed check_result(). A negative
+  // variance is a fault, as is a change above `factor` times TensorScale::unit (10,000 times more
+  // for buffers and counters, which may grow a lot). Uses 1 MiB of memory. Errors as ResultReader.
   TensorChanges measure(const std::filesystem::path& result, double factor) const;
 
  private:
@@ -47,7 +46,7 @@ class ChangeMeter {
   std::vector<TensorScale> scales_;
 };
 
-// `size` with three digits, for messages: "1e+30", "0.0123".
+// Formats `size` with three significant digits, for messages: "1e+30", "0.0123".
 std::string size_text(double size);
 
 }  // namespace frag::rounds

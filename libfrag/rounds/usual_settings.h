@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The settings that a new job gets if it leaves them out, whether it comes as TOML, as JSON or from
-// Python. In a stored job, a missing key has the initial value of its member in JobSpec, so
-// recorded rounds stay what they are. Pure functions.
+// The defaults of a new job, whether it comes as TOML, as JSON or from Python. In a stored job, a
+// missing key has the initial value of its member in JobSpec instead, so that recorded rounds do
+// not change. Pure functions.
 #pragma once
 
 #include <string>
@@ -12,22 +12,21 @@
 
 namespace frag::rounds {
 
-// `given` holds the stated keys. Sets all but the schedule.
+// Gives `job` a new job's defaults for the keys that its JSON `given` lacks, except the schedule.
 //
-// Rules get settings that learn with the job's number of nodes. With "settings": "paper" in the
-// rule, they get those of the publication that the rule is from.
+// The aggregation rule gets settings that suit the job's number of nodes. With "settings": "paper"
+// in the rule, it gets those of the rule's publication.
 void set_new_defaults(JobSpec& job, const Json& given);
 
-// The rule of this name with the settings that a new job gets. Throws Errc::bad_input for an
-// unknown name.
+// Returns the aggregation rule `name` with its defaults for `job`. Errc::bad_input if unknown.
 RuleSpec usual_rule(const JobSpec& job, const std::string& name);
 
-// For a job whose nodes have their own images or classes: its rounds wait for all of them, unless
-// it states a quorum.
+// Makes rounds wait for all nodes, unless the job states a quorum. Call it for a job whose nodes
+// have their own images or classes.
 void need_every_node(JobSpec& job);
 
-// As to_json(), with every key that has another default in a new job. job_spec_from_json() reads it
-// as the same job.
+// Returns to_json(job) plus every key whose default differs in a new job, so that
+// job_spec_from_json() reads it back as the same job.
 Json spelled_out(const JobSpec& job);
 
 // Whether a partition has the same fragments in every round.

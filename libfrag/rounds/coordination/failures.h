@@ -3,9 +3,9 @@
 // Remembers why workers cannot do the tasks of a job, and finds out when none of them can.
 //
 // Invariants: a failure counts until a result of that worker is accepted, or a later task of it has
-// lasted clearly longer than the one that failed. A bar lasts as long as its job. A job is never
-// called impossible while a worker that suits it is here without a failure or tries for the second
-// time, while one that has delivered results for it only rests, or while more rest than fail.
+// run clearly longer than the failed one. A bar lasts as long as its job. A job is never declared
+// impossible while a suitable worker is present without a failure or is on its first retry, while a
+// worker that has delivered results for it only rests, or while more workers rest than fail.
 //
 // Nothing is stored: after a restart, workers fail and report again. One thread at a time.
 #pragma once
@@ -25,28 +25,28 @@ namespace frag::rounds {
 
 enum class FailureKind {
   of_job,      // the worker has given up its task, but may be able to do other jobs
-  of_machine,  // it would fail in any job, as with a full disk
-  retrying,    // it holds its task, and cannot move its files so far
-  barred,      // the job's owner has found its results wrong
+  of_machine,  // the worker would fail in any job, as with a full disk
+  retrying,    // the worker keeps its task, but its transfers have failed so far
+  barred,      // the job's owner has banned the worker for wrong results
 };
 
 struct Failure {
   FailureKind kind = FailureKind::of_job;
   std::string why;
   Millis when = 0;
-  Millis took = 0;  // from the beginning of its task
+  Millis took = 0;  // from the start of the task to the failure
   bool is_repeated = false;
 };
 
-// What keeps all workers from a job.
+// The reason why no worker can do a job.
 struct Obstacle {
-  std::string why;         // of one of them, with its name
-  bool is_of_job = false;  // another job might run
+  std::string why;         // "NAME: REASON" of one of the workers
+  bool is_of_job = false;  // the cause is specific to this job, so another job might run
 };
 
 class Failures {
  public:
-  // A worker that fails is away for up to a minute before it tries again.
+  // How long an absent worker's failure still counts. It pauses up to a minute before it retries.
   static constexpr Millis kRetryWithin = 120'000;
 
   static constexpr int kLossesOfFailure = 3;
@@ -56,21 +56,21 @@ class Failures {
            const Roster& roster)
       : state_(state), leases_(leases), membership_(membership), roster_(roster) {}
 
-  // Whether note() would tell users something new.
+  // Whether `failure` is worth logging: the first, a new reason or a bar. False after a bar.
   bool is_news(std::int64_t job, const std::string& worker, const Failure& failure) const;
   void note(std::int64_t job, const std::string& worker, Failure failure);
-  // Counts a task whose worker has fallen silent or joined again. Returns whether that has happened
-  // so often since its last result that the job may be what ends its process.
+  // Counts a task that was lost because its worker fell silent or rejoined. Returns true from the
+  // kLossesOfFailure-th loss since the worker's last result: the job may be crashing the worker.
   bool count_loss(const TaskRecord& task, const std::string& worker);
 
-  // With `only`, other kinds stay. A bar always does.
+  // Forgets the worker's failure in `job`, unless it is a bar, or `only` names another kind.
   void clear(std::int64_t job, const std::string& worker, std::optional<FailureKind> only = {});
   void forget(std::int64_t job);
 
   bool is_barred(std::int64_t job, const std::string& worker) const;
-  // nullptr if none counts. Valid until this object changes.
+  // Returns the worker's current failure in `job`, or nullptr. Valid until this object changes.
   const Failure* of(const JobRecord& job, const WorkerRecord& worker, Millis now) const;
-  // nullopt if a worker may be able to do the job, and if there is none.
+  // Returns why no worker can do `job`; nullopt if one may be able to, or if there are no workers.
   std::optional<Obstacle> obstacle(const JobRecord& job, Millis now) const;
 
  private:
@@ -84,7 +84,7 @@ class Failures {
   std::map<std::pair<std::int64_t, std::string>, Failure> failures_;  // by job and worker's name
   struct Losses {
     int tasks = 0;
-    std::string last;  // its lease may come back, and be lost again
+    std::string last;  // id of the last lost task, so that it counts once if it is lost again
   };
   std::map<std::pair<std::int64_t, std::string>, Losses> losses_;
 };

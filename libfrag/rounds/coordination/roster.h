@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What workers say about their machines and their absences, for those who look at the grid.
+// Records what workers report about their machines, activity and absences, for the grid's status.
 //
-// Invariants: it decides nothing. An absence counts until its worker is heard from again, or has
-// not repeated it for kAbsenceLasts. Workers that were silent for a day are not listed.
+// Invariants: the roster decides nothing. An absence counts until its worker is heard from again,
+// or has not repeated it for kAbsenceLasts. Workers that were silent for a day are not listed.
 //
-// Nothing is stored: workers repeat it all. One thread at a time.
+// Nothing is stored, since workers repeat their reports. One thread at a time.
 #pragma once
 
 #include <functional>
@@ -19,10 +19,10 @@
 
 namespace frag::rounds {
 
-// Why a worker that stays does not ask for tasks.
+// Why a worker that is still running does not ask for tasks.
 struct Absence {
   std::string why;
-  bool is_failure = false;  // otherwise it rests
+  bool is_failure = false;  // false: the worker only rests
 };
 
 class Roster {
@@ -33,9 +33,9 @@ class Roster {
   Roster(const State& state, const Membership& membership)
       : state_(state), membership_(membership) {}
 
-  // Texts are cut to one short line. An empty one leaves what is known.
+  // Records the worker's system and device, each cut to a short line. Empty texts change nothing.
   void describe(const std::string& name, const Machine& machine, Millis now);
-  // The worker need not have joined. Errors as Membership::join() for its name.
+  // Records why a worker, joined or not, takes no tasks. Errors as Membership::join() for `name`.
   void note_absence(const std::string& name, Absence absence, Millis now);
   void note_speed(const std::string& name, double speed, Millis now);
 
@@ -43,15 +43,16 @@ class Roster {
   void note_spent(const std::string& name, std::int64_t job, const Spent& spent, Millis now);
   void note_link(const std::string& name, const Link& link, Millis now);
 
-  // With a `job`, what it has spent on others is left out.
+  // Returns the worker's link, its phase if `has_task`, and the costs of its last task. Unless
+  // `job` is 0, costs that belong to another job are left out.
   Activity activity_of(const std::string& name, bool has_task, std::int64_t job = 0) const;
-  // Whether it has measured its link within the last hour.
+  // Whether the worker has reported a new measurement of its link within the last hour.
   bool knows_link(const std::string& name, Millis now) const;
 
-  // Whether it has lately said that it rests.
+  // Whether the worker's latest message, within kAbsenceLasts, said that it rests.
   bool rests(const WorkerRecord& worker, Millis now) const;
 
-  // In the order of their names. `at_work` sets the state and the reason of one that is here.
+  // Lists the last day's workers by name. `at_work` sets the state and reason of each present one.
   std::vector<GridWorker> list(
       Millis now, const std::function<void(const WorkerRecord&, GridWorker&)>& at_work) const;
 
@@ -60,10 +61,10 @@ class Roster {
     Machine machine;
     double speed = 0;
     std::optional<Absence> absence;
-    Millis absent = 0;  // when it last said so
+    Millis absent = 0;  // when the worker last reported `absence`
     Millis changed = 0;
     Activity activity;
-    std::int64_t spent_on = 0;  // the job
+    std::int64_t spent_on = 0;  // the job that activity.spent belongs to
     Millis told_link = 0;
   };
 

@@ -2,12 +2,12 @@
 //
 // Finds results that change a tensor far more than the other results do, by JobSpec::norm_factor.
 //
-// Invariants: only the longer change is ever blamed. The yardstick is the upper median of the other
-// workers, each with one voice, so one faulty worker among three cannot get an honest one refused.
-// Their results are those of the same round if there are two, and else the job's newest. A result
-// that arrived before the others of its round is judged again with each of them, until there are
-// kPeers. A change is never blamed if it is tiny next to the weights, or if it follows gradients
-// and is as short as the job's first.
+// Invariants: only a larger change is ever blamed. The reference is the upper median of the other
+// workers, with one result each, so one faulty worker among three cannot get an honest one refused.
+// These results are from the same round if it has two, and else the job's newest. An early result
+// is judged again as each further one of its round arrives, up to kPeers. A change is never blamed
+// if it is tiny compared with the weights, or if it follows gradients and is no larger than the
+// job's first changes.
 //
 // Reads the store after a restart and after forget(). One thread at a time.
 #pragma once
@@ -34,12 +34,12 @@ class Screening {
   // The arguments must outlive this object.
   Screening(const State& state, Store& store) : state_(state), store_(store) {}
 
-  // `arrived` has its sizes, its report and the round in which it would count. Returns either
-  // `arrived` alone, or those results of the open round that stand out next to it. Errc::io if the
-  // store fails.
+  // Returns the results to refuse: `arrived` alone if its change is too large, or else the accepted
+  // results of the open round that its arrival shows to be too large. `arrived` must have its
+  // sizes, its report and the round in which it would count. Errc::io if the store fails.
   std::vector<Blame> judge(const TaskRecord& arrived, const std::vector<TensorScale>& scales);
 
-  // Call when a result has been accepted, and when an accepted one no longer counts.
+  // Call add() for each accepted result, and forget() when an accepted result no longer counts.
   void add(const TaskRecord& accepted);
   void forget() { job_ = 0; }
 
@@ -47,13 +47,13 @@ class Screening {
   using Results = std::vector<const TaskRecord*>;
 
   void recall(const TaskRecord& arrived);
-  // Why the result stands out among `all`, which are newest first; empty if it does not.
+  // Returns why `result` changes a tensor too much compared with `all` (newest first), or "".
   std::string fault(const TaskRecord& result, const Results& all,
                     const std::vector<TensorScale>& scales) const;
 
   const State& state_;
   Store& store_;
-  std::int64_t job_ = 0;            // that the next two belong to; 0: none
+  std::int64_t job_ = 0;            // the job of newest_ and first_; 0: none
   std::vector<TaskRecord> newest_;  // at most kPeers, newest first
   std::vector<TaskRecord> first_;   // the job's first results, from rounds that are closed
 };

@@ -2,12 +2,11 @@
 //
 // Learns how fast workers are, and sizes their tasks for Work::speed.
 //
-// Invariants: a task is sized to end when the fastest worker here ends a full one, or when its
-// round is expected to close if that is sooner. It has at least 1/20 of the job's count. A worker
-// that misses a round because it is slower than was known gets less in the next.
+// Invariants: a task is sized to end when the fastest present worker would end a full one, or when
+// its round is expected to close if that is sooner. It has at least 1/20 of the job's count. A
+// worker that misses a round because it is slower than estimated gets less in the next.
 //
-// Pure functions of the state and of which workers are here; any thread while the state does not
-// change.
+// Pure functions of the state and of who is present; any thread while the state does not change.
 #pragma once
 
 #include <cstdint>
@@ -23,12 +22,12 @@ class Speeds {
   // `state` must outlive this object.
   explicit Speeds(const State& state) : state_(state) {}
 
-  // Learns from a task whose result, accepted or late, has arrived.
+  // Sets sender.speed, in fragments per second, from a task whose result was accepted or late.
   void learn(MemberRecord& sender, const TaskRecord& task) const;
-  // Learns from a worker that still trains after its round has closed. It may never send a result.
+  // Lowers the speed of a worker that still trains after its round closed, and may never deliver.
   void learn_unfinished(Change& change, const TaskRecord& task) const;
 
-  // How many fragments to ask for in the open round; 0: as many as the job says.
+  // Returns the number of fragments for the worker's task in the open round; 0: the job's count.
   std::uint64_t count_for(const JobRecord& job, std::int64_t worker, const IsHere& is_here,
                           Millis now) const;
 

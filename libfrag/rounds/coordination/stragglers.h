@@ -3,15 +3,15 @@
 // Keeps a round from waiting for its slowest worker, as MapReduce does with its backup tasks (Dean
 // and Ghemawat 2004).
 //
-// Invariants: a task becomes overdue if it takes `repeat_after` times the usual time, and at least
-// kLeastDelay more than that, or if its worker reports trouble or no progress. The worker keeps its
-// lease, but a waiting one may get the same part, and the first result counts. The worker is slow
-// from then on, until it delivers in time. A slow worker leaves the free parts to others if enough
-// of those are idle, and its own tasks become overdue sooner. Asynchronous jobs wait for nobody, so
-// only trouble and a lack of progress count there. None of this applies to a job in which a worker
-// has images of its own.
+// Invariants: a task becomes overdue if it takes `repeat_after` times the median time, and at least
+// kLeastDelay more than the median, or if its worker reports trouble or no progress. The worker
+// keeps its lease, but a waiting one may get the same partition, and the first result counts. The
+// worker counts as slow until it delivers in time. A slow worker leaves free partitions to others
+// if enough of them are idle, and its own tasks become overdue sooner. Asynchronous jobs wait for
+// nobody, so only trouble and a lack of progress count there. None of this applies to a job in
+// which a worker has its own images.
 //
-// Nothing is stored: after a restart, the usual time is learned again. One thread at a time.
+// Nothing is stored: after a restart, the median time is learned again. One thread at a time.
 #pragma once
 
 #include <deque>
@@ -28,33 +28,33 @@ namespace frag::rounds {
 
 class Stragglers {
  public:
-  // Tasks of a second or two vary by that much on any busy desktop.
+  // The least delay that is overdue. Tasks of a second or two vary this much on a busy desktop.
   static constexpr Millis kLeastDelay = 3'000;
-  // A lost packet can stop a transfer for several seconds.
+  // The least time without progress that counts as stuck. A lost packet can stall for seconds.
   static constexpr Millis kLongestStandstill = 15'000;
 
   // `state` must outlive this object.
   explicit Stragglers(const State& state) : state_(state) {}
 
-  // Forgets the last job.
+  // Starts to track `job`, and forgets the previous job if that was another one.
   void begin(std::int64_t job);
   void note_own_data() { job_.has_own_data = true; }
 
-  // Call these once the task is in the state.
+  // Record that a task was leased, or its result accepted. Call them once the state has the task.
   void note_issued(const TaskRecord& task);
   void note_accepted(const TaskRecord& task);
 
-  // Adds the task as overdue if the heartbeat shows that it is stuck.
+  // Marks `task` as overdue in `change` if the heartbeat reports trouble or a long standstill.
   void note_beat(Change& change, const TaskRecord& task, const Beat& beat);
 
-  // Adds the tasks that have become overdue. Returns whether its time had come, so that a waiting
-  // worker may now get a part; if so, call done_looking() once the change is stored.
+  // Marks late tasks as overdue in `change`. Returns false if next_look() has not come yet. If
+  // true, a waiting worker may get a partition; call done_looking() once `change` is stored.
   bool look(Change& change);
   void done_looking(Millis now);
-  // When look() next has work to do.
+  // Returns when look() must next be called; nullopt if no deadline is pending.
   std::optional<Millis> next_look() const { return job_.next_look; }
 
-  // Whether the worker should leave the open round's free parts to faster ones for now.
+  // Whether a slow worker should leave the open round's free partitions to idle, faster ones.
   bool should_yield(std::int64_t worker, const std::function<bool(std::int64_t)>& is_idle,
                     Millis now);
 
@@ -68,14 +68,14 @@ class Stragglers {
     std::int64_t id = 0;
     bool has_own_data = false;
     std::deque<Millis> durations = {};  // of the newest accepted tasks
-    std::optional<Millis> usual = {};   // their median
+    std::optional<Millis> usual = {};   // the median of `durations`
     std::set<std::int64_t> slow = {};
     std::map<std::int64_t, Progress> progress = {};  // by worker
     std::optional<Millis> next_look = {};
   };
 
   bool applies() const;
-  // The time after which a task is overdue; nullopt while there is no usual one.
+  // Returns the duration after which a task is overdue; nullopt if none is known or applies.
   std::optional<Millis> patience(bool is_slow) const;
   std::optional<Millis> due(const TaskRecord& task) const;
   void look_by(std::optional<Millis> when);
