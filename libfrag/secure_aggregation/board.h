@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The jobs of sites that an aggregator holds, in a folder:
+// The aggregator's state of federated jobs, which it stores in a folder:
 //
 //   files/DIGEST       what the lead gives to the sites
 //   JOB/job.json       jobs are numbered from 1; only the newest is read
@@ -32,20 +32,20 @@ struct JobRecord {
   Job job;
   std::optional<Outcome> outcome = {};  // once it has ended
   std::vector<Sum> sums = {};
-  std::map<std::string, double> heard = {};   // when each site last called; not stored
-  std::map<std::string, double> pulses = {};  // the same for its signs of life
+  std::map<std::string, double> heard = {};   // when each site last asked for its turn; not stored
+  std::map<std::string, double> pulses = {};  // when each site last sent a heartbeat; not stored
 };
 
 class Board {
  public:
-  // The newest sums keep their files, for the lead and for a replay.
+  // How many of the newest completed sums keep their files, for the lead and for a replay.
   static constexpr std::size_t kKeptSums = 2;
 
   Board(std::filesystem::path folder, Clock clock);
 
   const std::optional<JobRecord>& record() const { return record_; }
   double now() const { return clock_(); }
-  // Creates its folder. Errc::not_found if this is not a digest.
+  // Returns the path files/DIGEST and creates its folder. Errc::not_found for a malformed digest.
   std::filesystem::path file(const std::string& digest) const;
   std::filesystem::path folder_of(const std::string& sum) const;
   std::filesystem::path total_of(const std::string& sum) const { return folder_of(sum) / "total"; }
@@ -53,10 +53,10 @@ class Board {
 
   // --- For the lead. Each call can be repeated.
 
-  // Refused while another job has not ended, unless this one `replaces` it.
+  // Starts `job`. Errc::refused while another job has not ended, unless `replaces` is set.
   void submit(const Job& job, bool replaces);
-  // Returns the id of the sum for this question. Opens one unless there is one that was not
-  // refused. Its files must be there.
+  // Returns the id of the sum for `question`, and opens a new sum unless an unrefused one exists.
+  // The question's files must have been uploaded.
   std::string ask(const std::string& job, const Question& question);
   void end(const std::string& job, const Outcome& outcome);
 
@@ -64,20 +64,20 @@ class Board {
 
   Turn turn(const std::string& site);
   void pulse(const std::string& site);
-  // As add_answer(). `store` is called before a new answer is recorded.
+  // Records a site's answer, with errors as add_answer(). Calls `store` first if the answer is new.
   void answer(const std::string& sum, const std::string& site, Stage stage, Json answer,
               const std::function<void()>& store = {});
   void decline(const std::string& sum, const std::string& site, const std::string& reason);
-  // Notes that the site had its answer only after the sum had continued.
+  // Marks the site as late: its answer was ready only after the sum had continued without it.
   void note_late(const std::string& sum, const std::string& site);
 
   // --- For the aggregator.
 
-  // Ends a stage that is complete or out of time; true if it did. Answers do this themselves.
+  // Ends the current stage if it is complete or timed out; true if so. answer() calls this itself.
   bool advance();
-  // The sum whose parts are to be added; nullptr if there is none.
+  // Returns the sum in Stage::adding, whose parts are ready to be added; nullptr if there is none.
   const Sum* adding() const;
-  // `total` is the digest of its durable file.
+  // Marks the sum as done. `total` is the digest of the total's file, which must be on the disk.
   void close(const std::string& sum, const std::string& total);
   void refuse(const std::string& sum, const std::string& reason);
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a lead, an aggregator and sites tell each other (trainer/federated/protocol.md). A job of
-// sites is a series of sums: the lead asks a question, each site answers with integers, and the
-// aggregator adds them. It does not know what they mean.
+// The messages between a lead, an aggregator and sites (trainer/federated/protocol.md). A federated
+// job is a series of sums: the lead asks a question, each site answers with integers, and the
+// aggregator adds them without knowing what they mean.
 //
 // Values and pure functions. Readers throw Errc::bad_input that names the key.
 #pragma once
@@ -18,7 +18,7 @@
 namespace frag::sums {
 
 inline constexpr std::size_t kMostSites = 64;
-// In a total of two, each site could subtract its own part.
+// A secure sum needs three sites: in a total of two, each could subtract its own part.
 inline constexpr std::size_t kLeastSecureSites = 3;
 inline constexpr std::uint64_t kMostNumbers = std::uint64_t{1} << 29;
 inline constexpr std::uint64_t kMostNoteBytes = 4096;
@@ -27,13 +27,13 @@ inline constexpr std::uint64_t kMostNoteBytes = 4096;
 struct Terms {
   std::vector<std::string> sites;
   bool secure = false;
-  std::size_t quorum = 0;             // sites that a total needs
-  double wait_s = 600;                // for the other sites, once a stage has its quorum
-  double deadline_s = 7 * 24 * 3600;  // for the quorum of a stage
+  std::size_t quorum = 0;             // number of sites that a total needs
+  double wait_s = 600;                // wait for further sites once a stage has its quorum
+  double deadline_s = 7 * 24 * 3600;  // a stage without its quorum fails after this time
 
-  // The sites that must help to remove masks. Any two such sets have a site in common.
+  // Returns how many sites must help to remove masks: a majority, so any two such sets overlap.
   std::size_t threshold() const { return sites.size() / 2 + 1; }
-  // Errc::refused if the site is not one of them.
+  // Returns the index of `site` in `sites`. Errc::refused if it is not there.
   std::size_t place_of(const std::string& site) const;
   bool has(const std::string& site) const;
   bool operator==(const Terms&) const = default;
@@ -42,7 +42,7 @@ struct Terms {
 // The name in the invitation of the lead; no site has it.
 inline constexpr const char* kLead = "lead";
 
-// Errc::bad_input names the key that cannot work, and the way out.
+// Throws Errc::bad_input, with the key and a remedy, if the sites, quorum or times are invalid.
 void validate(const Terms& terms);
 Json to_json(const Terms& terms);
 Terms terms_from_json(const Json& json);
@@ -66,13 +66,13 @@ struct Question {
   bool operator==(const Question&) const = default;
 };
 
-// Whether it has 32 hexadecimal digits in lower case, as ids and digests do.
+// Whether `text` is 32 hexadecimal digits in lower case, as ids and digests are.
 bool is_short_digest(const std::string& text);
 
 Json to_json(const Question& question);
 Question question_from_json(const Json& json);
 
-// Sites answer in the first four. A plain sum has only `parts` of those.
+// The stages of a sum. Sites answer in the first four; a plain sum has only `parts` of these.
 enum class Stage { keys, shares, parts, reveal, adding, done, refused };
 inline constexpr const char* kStageNames[] = {"keys",   "shares", "parts",  "reveal",
                                               "adding", "done",   "refused"};
@@ -84,22 +84,22 @@ inline Stage first_stage(const Terms& terms) {
   return terms.secure ? Stage::keys : Stage::parts;
 }
 
-// A site's answer in the stage `keys`. All but `identity` serve for one sum.
+// A site's answer in the stage `keys`. All keys but `identity` are new for each sum.
 struct PublicKeys {
   Key identity{};
-  Key cipher{};      // for the shares that others send it
-  Key mask{};        // for the masks that it has in common with others
-  Key commitment{};  // of the seed of its own mask
+  Key cipher{};      // encrypts the shares that other sites send to this one
+  Key mask{};        // gives the pairwise masks with other sites
+  Key commitment{};  // hash of the seed of the site's own mask
   std::string signature{};
 };
 
-// What the signature is of.
+// Returns the text that PublicKeys::signature signs, which binds the keys to a sum and a site.
 std::string signed_text(const PublicKeys& keys, const std::string& sum, const std::string& site);
 Json to_json(const PublicKeys& keys);
-// Also refuses a wrong signature.
+// Parses the keys of `site` for `sum`. Errc::bad_input if they are malformed or wrongly signed.
 PublicKeys public_keys_from_json(const Json& json, const std::string& sum, const std::string& site);
 
-// The mask that `site` puts on its part for `peer`, which puts on the opposite one.
+// Returns the pairwise mask that `site` puts on its part; `peer` puts on the opposite one.
 Mask mask_of_pair(const std::string& sum, const std::string& site, const Key& secret,
                   const std::string& peer, const Key& peer_key);
 
@@ -108,11 +108,11 @@ struct Call {
   std::string sum;  // its id
   Question question;
   Stage stage = Stage::parts;
-  bool wanted = false;  // this stage lacks the site's answer
-  // For a wanted answer of a secure sum. shares: the keys of each site. parts: the sealed shares
-  // from each other site. reveal: the list of the sites that count.
+  bool wanted = false;  // the current stage still needs this site's answer
+  // The input for a wanted answer of a secure sum, by stage. shares: each site's public keys.
+  // parts: the sealed shares from each other site. reveal: the sites whose parts are in the total.
   Json given = nullptr;
-  std::string reason = {};  // why it was refused
+  std::string reason = {};  // why the sum was refused, if it was
 };
 
 // What the lead leaves for the sites when a job ends.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Why a site does not take part.
+// The error with which a federated site declines to take part in a sum.
 #pragma once
 
 #include <string>
@@ -9,8 +9,8 @@
 
 namespace frag::sums {
 
-// The aggregator learns told(), which therefore names no image or file. The message also has
-// `advice`, which stays at the site.
+// A site's reason to decline. told() is sent to the aggregator, so it must name no image or file.
+// Only the local message also has `advice`.
 class Refusal : public Error {
  public:
   Refusal(const std::string& told, const std::string& advice)

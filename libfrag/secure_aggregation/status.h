@@ -7,15 +7,15 @@
 
 namespace frag::sums {
 
-// Between the signs of life of a site.
+// The interval between a site's heartbeats.
 inline constexpr int kPulseSeconds = 10;
 
-// The notes hold each site's accuracy, which other sites do not get.
+// Whether a status includes the sites' notes. They hold accuracies, which other sites must not see.
 enum class Notes { shown, hidden };
 
 Json status_of(const Sum& sum, const Terms& terms, Notes notes);
 
-// `now` as the board's clock.
+// Returns a job's status, with its sites, sums and warnings. `now` is in seconds since 1970.
 Json status_of(const JobRecord& record, double now, Notes notes);
 
 }  // namespace frag::sums

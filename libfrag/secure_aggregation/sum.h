@@ -20,19 +20,19 @@
 
 namespace frag::sums {
 
-// By site.
+// The answers in one stage, by the name of the site.
 using Answers = std::map<std::string, Json>;
 
 struct Sum {
   std::string id;  // random: keys and masks are bound to it
   Question question;
   Stage stage = Stage::parts;
-  // By stage. That of `parts` is {"digest", "bytes", "note"}; the numbers are in a file.
+  // Indexed by Stage. An answer in `parts` is {"digest", "bytes", "note"}; its numbers are a file.
   std::array<Answers, 4> answers{};
-  std::map<std::string, std::string> declined{};  // the reason of each site
+  std::map<std::string, std::string> declined{};  // the sites that declined, with their reasons
   std::set<std::string> late{};
-  std::string total{};           // XXH3-128 of its file, once it is done
-  std::string reason{};          // why it is refused
+  std::string total{};           // XXH3-128 of the total's file, once the sum is done
+  std::string reason{};          // why the sum was refused, if it was
   double opened = 0, ended = 0;  // seconds since the Unix epoch
   bool pruned = false;           // its files and shares are removed
 
@@ -42,30 +42,31 @@ struct Sum {
 };
 
 Json to_json(const Sum& sum);
-// Errc::bad_input names the key.
+// Parses the output of to_json(Sum). Errc::bad_input names the invalid key.
 Sum sum_from_json(const Json& json);
 
-// The sites whose answer the current stage lacks, even if they have declined.
+// Returns the sites that may answer the current stage but have not, including those that declined.
 std::vector<std::string> missing_sites(const Sum& sum, const Terms& terms);
 // Whether the current stage has enough answers to end.
 bool has_quorum(const Sum& sum, const Terms& terms);
-// Whether sites that have declined for good keep it from getting enough.
+// Whether so many sites have declined that the stage cannot reach its quorum. Never true in the
+// first stage, in which a site may still repair its problem and answer.
 bool is_hopeless(const Sum& sum, const Terms& terms);
-// Why the current stage has no quorum, with the names of the sites.
+// Returns a message on why the current stage has no quorum, naming the silent and declining sites.
 std::string lack_of_quorum(const Sum& sum, const Terms& terms);
 Stage next_stage(const Sum& sum, const Terms& terms);
 
 Call call_for(const Sum& sum, const Terms& terms, const std::string& site);
 
-// False if the site has given this answer before. Errc::refused if the stage does not want one from
-// it; Errc::bad_input if it is malformed.
+// Records a site's answer in `sum`. Returns false if it has given the same answer before.
+// Errc::refused if the stage wants no answer from it; Errc::bad_input if the answer is malformed.
 bool add_answer(Sum& sum, const Terms& terms, const std::string& site, Stage stage, Json answer);
 
-// "counted", "late", "lost" (it began but sent no part), "declined", "absent"; "answered" if the
-// sum has no total; or "awaited".
+// Returns the site's status in the sum: "counted", "late", "lost" (it began but sent no part),
+// "declined", "absent", "awaited", or "answered" (while the sum has no total).
 std::string fate_of(const Sum& sum, const Terms& terms, const std::string& site);
 
-// Drops keys and shares. What fate_of() and the status need stays.
+// Drops the sum's keys and shares, and sets `pruned`. What fate_of() and the status need stays.
 void prune_record(Sum& sum);
 
 }  // namespace frag::sums

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A site's part as bytes, and the total of the parts. Any thread.
+// Encodes a site's part, its contribution to a sum, and adds the parts up. Any thread.
 //
 // A part has the question's integers and a 1, each in 8 bytes, little-endian; then a note in JSON.
 // In a secure sum, masks lie on the integers and on the 1. So the total ends with the number of its
@@ -19,12 +19,12 @@
 
 namespace frag::sums {
 
-// The largest magnitude in a part with which a total cannot overflow.
+// The largest absolute value in a part for which the total of kMostSites parts cannot overflow.
 inline constexpr std::int64_t kLargestNumber = INT64_MAX / static_cast<std::int64_t>(kMostSites);
 
 class Part {
  public:
-  // Errc::internal if a number or the note is too large.
+  // Encodes `numbers`, a 1 and `note`, unmasked. Errc::internal if a number or the note is too big.
   Part(std::span<const std::int64_t> numbers, const Json& note);
 
   std::span<std::uint64_t> masked_words() { return std::span(words_).first(masked_); }
@@ -35,12 +35,12 @@ class Part {
   std::vector<std::uint64_t> words_;
 };
 
-// The bytes of a part before its note.
+// Returns the size of a part without its note: the question's integers and the final 1.
 inline std::uint64_t bytes_of_numbers(const Question& question) {
   return (question.length + 1) * sizeof(std::int64_t);
 }
 
-// The note of a part. Errc::bad_input if the file does not fit the question.
+// Reads the JSON note at the end of a part's file. Errc::bad_input if the file does not fit.
 Json note_of_part(const std::filesystem::path& file, const Question& question);
 
 inline std::filesystem::path part_file(const std::filesystem::path& folder,
@@ -48,12 +48,12 @@ inline std::filesystem::path part_file(const std::filesystem::path& folder,
   return folder / ("part-" + site);
 }
 
-// The masks that remain in the parts' total, with the opposite sign. Errc::bad_input names a site
-// whose secret the revealed shares do not give.
+// Rebuilds from the revealed shares the masks that, applied to the total, remove its remaining
+// masks. Errc::bad_input names a site whose secret the shares do not give.
 std::vector<Mask> remaining_masks(const Sum& sum, const Terms& terms);
 
-// Adds the parts in `folder`, passes the question's integers to `write` in blocks, and returns
-// their XXH3-128. Errc::bad_input if a part is damaged or a mask remains; Errc::io.
+// Adds and unmasks the parts in `folder`, passes the total's integers to `write` in blocks, and
+// returns their XXH3-128. Errc::bad_input if a part is damaged or a mask remains; Errc::io.
 std::string add_parts(const Sum& sum, const Terms& terms, const std::filesystem::path& folder,
                       const std::function<void(std::string_view)>& write);
 
