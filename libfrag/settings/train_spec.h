@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // How a network is trained, as users choose it: with the options of `fragtrain fit`, or in [local]
-// of a job. train_keys.cc has one row for each member, which says what it means.
-//
-// Plain values; any thread.
+// of a job. train_keys.cc has one row for each member, which says what it means. Plain values; any
+// thread.
 #pragma once
 
 #include <cstdint>
@@ -22,7 +21,7 @@ enum class OptimiserKind {
   muon,      // Jordan et al. 2024: the step of each matrix is made orthogonal; vectors as nesterov
 };
 
-// The names as users write them, in the order of the enum.
+// The optimizers' names as users write them, in the order of OptimiserKind.
 inline constexpr const char* kOptimiserNames[] = {"sgd",   "nesterov", "adam",
                                                   "adamw", "adagrad",  "muon"};
 
@@ -30,7 +29,7 @@ enum class Schedule {
   constant,
   cosine,  // falls from the learning rate to 0 over the whole training
   step,    // multiplied by step_factor every step_every epochs of a run, or rounds of a job
-  linear,  // as cosine, along a straight line
+  linear,  // falls from the learning rate to 0 along a straight line
 };
 
 enum class ClassWeighting {
@@ -43,13 +42,13 @@ enum class Precision {
   full,       // 32 bits
   mixed,      // convolutions and matrix products in bfloat16, weights and sums in 32 bits
   automatic,  // `mixed` if the processor has bfloat16 in hardware
-  int8,       // matrix products of 8-bit integers; not for training, so it has no name below
+  int8,       // matrix products of 8-bit integers; not for training, so not in kPrecisionNames
 };
 inline constexpr const char* kPrecisionNames[] = {"full", "mixed", "auto"};
 
-// The order of a local set's batches.
+// The order in which a worker puts the fragments of its task into batches.
 enum class BatchOrder {
-  shuffled,  // plainly, as jobs of 0.1.0 do
+  shuffled,  // random, as in jobs of 0.1.0
   even,      // as drawn, like `frag fit`; further passes spread each class over all batches
 };
 
@@ -57,15 +56,15 @@ enum class BatchOrder {
 enum class OptimizerState {
   fresh,   // nothing, as in jobs of 0.1.0
   worker,  // each worker keeps its own
-  mean,    // it is averaged and travels with the weights, as buffers named "optimizer.*"
+  mean,    // the state is averaged and sent with the weights, as buffers named "optimizer.*"
 };
 
-// All layers but the last. In files it is the word "backbone".
+// The TrainSpec::freeze that freezes all layers but the last. Files write it as "backbone".
 inline constexpr std::int64_t kBackbone = -1;
 
 inline constexpr std::int64_t kMostShrink = 16;
 
-// An initial value is what a stored job or run without the key means, so it never changes.
+// Training settings. Never change an initial value: a stored job or run without the key means it.
 struct TrainSpec {
   std::int64_t epochs = 1;
   std::int64_t steps = 0;
@@ -86,7 +85,7 @@ struct TrainSpec {
   ClassWeighting class_weighting = ClassWeighting::none;
   std::vector<double> class_weights = {};  // for ClassWeighting::given: one per class, above 0
   std::string augment = "turns";           // for parse_augmentation()
-  std::int64_t freeze = 0;                 // stages from the input, or kBackbone
+  std::int64_t freeze = 0;                 // frozen stages from the input on, or kBackbone
   bool keep_statistics = false;
   double layer_decay = 1;
   double head_rate = 1;
@@ -96,7 +95,7 @@ struct TrainSpec {
   double logit_adjustment = 0;
   bool onward = false;
   bool pad = false;
-  std::int64_t adapters = 0;  // their rank
+  std::int64_t adapters = 0;  // rank of the low-rank adapters (LoRA); 0: none
   std::int64_t shrink = 1;
 
   bool operator==(const TrainSpec&) const = default;
@@ -109,7 +108,7 @@ struct TrainSpec {
   }
 };
 
-// The default of `step_every` for this many epochs or rounds, with which the rate falls twice.
+// Returns the default `step_every` for `length` epochs or rounds: a third, so the rate falls twice.
 inline double usual_step_every(std::int64_t length) {
   const std::int64_t third = (length + 2) / 3;
   return static_cast<double>(third);
