@@ -12,18 +12,18 @@
 
 namespace frag::rounds {
 
-// A layer's tensors in files, next to its "weight"; the names never change.
+// The names of an adapter's two tensors, next to its layer's "weight" in files. They never change.
 inline constexpr char kAdapterDown[] = "adapter_down";  // [rank, inputs]
 inline constexpr char kAdapterUp[] = "adapter_up";      // [outputs, rank]
 
-// The rank of each adapted layer, by its name: "blocks.3.mlp.fc1".
+// The rank of each adapted layer, by the layer's name, such as "blocks.3.mlp.fc1".
 using Adapters = std::map<std::string, std::int64_t>;
 
-// Errc::bad_input if the tensors of an adapter do not fit each other and their layer.
+// Finds the adapters in `layout`. Errc::bad_input if their shapes do not fit their layer.
 Adapters adapters_in(const TensorLayout& layout);
 
-// The same network as an ordinary one: each adapter is added to its layer's weight, and no tensor
-// is fixed.
+// Returns the weights with each adapter added to its layer's weight and then removed. Fixed tensors
+// become ordinary parameters.
 ModelWeights with_merged_adapters(ModelWeights weights);
 
 }  // namespace frag::rounds

@@ -21,29 +21,29 @@
 
 namespace frag::rounds {
 
-// The same weights with that list, which replaces an earlier one; writing them again drops it.
-// Errc::bad_input if the file is malformed.
+// Returns the weights `file` with a header that lists the SHA-256 of each public tensor, replacing
+// an earlier list. Writing the weights anew drops the list. Errc::bad_input if `file` is malformed.
 std::string with_public_tensors(std::string file,
                                 const std::function<bool(const TensorInfo&)>& is_public);
 
 struct PublicTensor {
   std::string sha256;  // of its bytes in the job's first version, as its owner says
   std::uint64_t offset = 0, bytes = 0;
-  bool is_fixed = false;  // it is the same in all versions
+  bool is_fixed = false;  // the tensor is the same in all versions
 };
 
-// In the order of the file. Arguments and errors as parse_layout().
+// Returns the public tensors that a header lists, in file order. Arguments, errors: parse_layout().
 std::vector<PublicTensor> public_tensors_in(std::string_view head, std::uint64_t file_bytes);
 
-// A folder that keeps up to 2 GiB of them by their digests. It only saves transfers, so a folder
-// that is empty as a path or cannot be used just has none.
+// A disk cache of up to 2 GiB of public tensors, by SHA-256. It only saves transfers, so with an
+// empty path or an unusable folder it just finds nothing.
 class PublicTensors {
  public:
   explicit PublicTensors(std::filesystem::path folder) : folder_(std::move(folder)) {}
 
-  // Its bytes, which have been checked.
+  // Returns the tensor's cached bytes, verified against its SHA-256; nullopt if it is not cached.
   std::optional<std::string> find(const PublicTensor& tensor);
-  // Does nothing if the bytes have another digest.
+  // Caches `bytes` for `tensor`. Does nothing if they do not have the tensor's SHA-256.
   void keep(const PublicTensor& tensor, std::string_view bytes);
 
  private:
@@ -51,12 +51,12 @@ class PublicTensors {
   std::optional<FileCache> cache_;  // made when it is first needed
 };
 
-// The file without the bytes of its public tensors. It stays whole if one of them has changed, as
-// in a later version of a job.
+// Returns the weights `file` without the bytes of its public tensors. Returns it whole if one of
+// them differs from its listed digest, as in a later version of a job.
 std::string without_public_tensors(const std::string& file);
 
-// Gives `write` the file of `file_bytes` from which that was made. Returns false, after any part of
-// it, if a tensor is not kept. Errc::bad_input if `thin` is malformed.
+// Undoes without_public_tensors(): streams the full file of `file_bytes` to `write`. Returns false,
+// maybe after partial output, if `kept` lacks a tensor. Errc::bad_input if `thin` is malformed.
 bool restore_public_tensors(const FileReader& thin, std::uint64_t file_bytes, PublicTensors& kept,
                             const std::function<void(std::string_view)>& write);
 
