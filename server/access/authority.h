@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The authority that signs the certificate of an operator's own proxy. Invitations hold the
-// authority, because it outlasts a renewal of that certificate.
+// Reads the certificate authority (CA) of an operator's own proxy. Invitations hold the CA, because
+// it outlasts a renewal of the proxy's certificate.
 #pragma once
 
 #include <filesystem>
@@ -9,8 +9,8 @@
 
 namespace frag {
 
-// The root certificates in a file, in PEM, without the keys and other certificates that it may
-// have. Errc::usage if there is none, or more than an invitation can hold; errors as read_file().
+// Returns the root certificates in `file` as PEM, without any keys or other certificates.
+// Errc::usage if there is none, or more than an invitation can hold; errors as read_file().
 std::string read_authority(const std::filesystem::path& file);
 
 }  // namespace frag

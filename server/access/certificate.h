@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Makes certificates for TLS that sign themselves, and reads any. Sites trust ours because their
+// Makes self-signed TLS certificates, and inspects any certificate. Sites trust ours because their
 // invitations hold it.
 #pragma once
 
@@ -9,7 +9,7 @@
 
 namespace frag {
 
-// Both in PEM.
+// A TLS certificate and its private key, both in PEM.
 struct Certificate {
   std::string certificate, key;
 };
@@ -19,7 +19,7 @@ enum class CertificateUse {
   browsers,     // for 823 days and only for servers, as Apple's systems demand
 };
 
-// For `host`, a name or an address, and for 127.0.0.1. Errc::internal if OpenSSL fails.
+// Makes a self-signed certificate for `host` (name or IP) and 127.0.0.1. Errc::internal on failure.
 Certificate make_certificate(const std::string& host,
                              CertificateUse use = CertificateUse::invitations);
 
@@ -27,12 +27,12 @@ struct CertificateFacts {
   std::int64_t begins = 0, ends = 0;  // in seconds since 1970
   bool fits_host = false, suits_apple = false;
 
-  // Why browsers refuse it at that time, or will within both a month and a quarter of its life;
-  // else empty.
+  // Returns why browsers refuse the certificate at `now` (Unix time), or that it expires within the
+  // shorter of a month and a quarter of its life; empty if it is fine.
   std::string problem(std::int64_t now) const;
 };
 
-// Of the first certificate of a chain. Errc::bad_input if there is none, or the key is another's.
+// Inspects the chain's first certificate. Errc::bad_input if it is missing or its key does not fit.
 CertificateFacts facts_of(const Certificate& certificate, const std::string& host);
 
 }  // namespace frag

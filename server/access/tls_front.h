@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// nginx in front of a server, for TLS. It serves as the same user, or as `nobody` if that is
-// root, and ends with this object or its thread.
+// Runs nginx as a TLS proxy in front of a server. nginx serves as the same user, or as `nobody`
+// instead of root, and ends with this object or with the thread that made it.
 #pragma once
 
 #include <filesystem>
@@ -14,22 +14,22 @@
 
 namespace frag {
 
-// On 127.0.0.1.
+// The ports on 127.0.0.1 to which nginx forwards requests.
 struct InnerPorts {
   int server = 0;
-  int mirror = 0;              // 0: there is none
-  bool is_for_people = false;  // a request without TLS is sent on to the address with it
+  int mirror = 0;              // gets /v1/batches; 0: there is no mirror
+  bool is_for_people = false;  // redirect plain HTTP requests to HTTPS, instead of refusing them
 };
 
 class TlsFront {
  public:
-  // Returns when it listens. `folder` is that of tls_folder_in(). Errors as require_running().
+  // Starts nginx in `folder`, from tls_folder_in(), and waits until it listens. Errc::unavailable.
   TlsFront(const std::filesystem::path& folder, const PublicAddress& address, InnerPorts inner);
   ~TlsFront();
   TlsFront(const TlsFront&) = delete;
   TlsFront& operator=(const TlsFront&) = delete;
 
-  // Errc::unavailable, with what nginx has printed, if it has ended.
+  // Throws Errc::unavailable, with nginx's error message, if nginx has ended.
   void require_running();
 
  private:
