@@ -12,8 +12,8 @@ namespace frag::aggregator {
 
 void add_invite_command(cli::Command& program);
 
-// Tells later invitations that the operator's proxy serves `address`, HOST:PORT, with a certificate
-// of `authority` (PEM; empty: a public one). After forget_proxy(), they name our own nginx again.
+// Makes later invitations name the operator's proxy at `address` (HOST:PORT), with the CA
+// `authority` (PEM; empty: a public CA). After forget_proxy(), they name our own nginx again.
 void record_proxy(const std::filesystem::path& state, const std::string& address,
                   const std::string& authority);
 void forget_proxy(const std::filesystem::path& state);

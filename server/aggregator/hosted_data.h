@@ -4,8 +4,8 @@
 //
 //   data/OWNER/ID/dataset.json, sources.jsonl, store/00000.tar, ...
 //
-// They are only files here. A copy is complete once it has its dataset.json, which comes last.
-// Thread-safe.
+// The aggregator only stores these files. A copy is complete once it has its dataset.json, which is
+// uploaded last. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -19,7 +19,7 @@ namespace frag::aggregator {
 
 inline constexpr std::uint64_t kUsualQuota = std::uint64_t{10} << 30;
 
-// `owner` is the name of a token.
+// Identifies an uploaded copy of a dataset by the name of its owner's token and the dataset's id.
 struct CopyName {
   std::string owner, id;
 };
@@ -28,14 +28,14 @@ class HostedData {
  public:
   explicit HostedData(std::filesystem::path root) : root_(std::move(root)) {}
 
-  // HttpError 404 unless the id is a SHA-256 and `name` is a file that a dataset may have.
+  // Returns the path of a copy's file. HttpError 404 for a malformed id or a name no dataset has.
   std::filesystem::path file(const CopyName& copy, const std::string& name) const;
   bool is_complete(const CopyName& copy) const;
-  // By id.
+  // Returns the size on disk of each of the owner's copies, by dataset id.
   std::map<std::string, std::uint64_t> bytes_of(const std::string& owner) const;
   std::map<std::string, std::uint64_t> bytes_by_owner() const;
 
-  // Errors as file(), and Errc::io.
+  // Deletes the copy, if it exists. HttpError 404 for a malformed id; Errc::io.
   void remove(const CopyName& copy) const;
   // Removes the copies that were last written more than `age` ago, unless a job needs them.
   void expire(std::chrono::seconds age,

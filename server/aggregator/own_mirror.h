@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The fragd that renders owners' copies for pip workers, so that the aggregator decodes no image.
+// Runs a fragd that renders uploaded datasets for pip workers, so the aggregator decodes no image.
 // It has a temporary folder outside the state directory, and ends with this object or its thread.
 #pragma once
 
@@ -16,16 +16,16 @@ namespace frag::aggregator {
 
 class OwnMirror {
  public:
-  // Returns when it listens on `port` (0: any) of 127.0.0.1. `aggregator` is the address without
-  // TLS. Errc::not_found if fragd is not installed, and Errc::unavailable with its output if it
-  // does not start.
+  // Starts fragd, and returns when it listens on `port` (0: any) of 127.0.0.1. `aggregator` is the
+  // aggregator's URL without TLS. Errc::not_found if fragd is not installed, and Errc::unavailable
+  // with its output if it does not start.
   OwnMirror(const std::filesystem::path& state, std::string aggregator, std::size_t cache_mib,
             int port);
 
   int port() const { return port_; }
 
-  // Starts it again, on the same port, if it has ended or its folder is gone. Returns a line for
-  // the log if so. Never throws.
+  // Restarts fragd on the same port if it has ended or its folder is gone, at most every 5 s.
+  // Returns a line for the log; empty if it did nothing. Never throws.
   std::string revive();
 
  private:

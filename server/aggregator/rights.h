@@ -11,21 +11,22 @@
 namespace frag::aggregator {
 
 enum class Right {
-  watch,    // its status and tables
-  weights,  // reading its versions
-  results,  // reading its computed parts, and barring the workers that computed them
-  begin,    // sending its first weights
-  control,  // pausing, resuming and stopping it
+  watch,    // reading the job's status and tables
+  weights,  // reading the job's weights
+  results,  // reading the job's computed parts, and barring the workers that computed them
+  begin,    // uploading the job's first weights
+  control,  // pausing, resuming and stopping the job
   remove,
 };
 
-// The roles of which a token needs one, whichever job is meant.
+// Returns the roles of which a token needs at least one to have `right` for any job.
 Roles roles_for(Right right);
 
-// HttpError 403 unless the token has that right. Without one, the aggregator requires none.
+// Throws HttpError 403 unless `token` has `right` for `job`; check roles_for() first. nullopt
+// passes: it means that the aggregator requires no tokens.
 void require_right(Right right, const std::optional<Token>& token, const rounds::JobRecord& job);
 
-// Only then may workers read its images and weights.
+// Whether the job is open or paused. Only then may workers read its private images and weights.
 inline bool is_running(const rounds::JobRecord& job) {
   return job.state == rounds::JobState::open || job.state == rounds::JobState::paused;
 }

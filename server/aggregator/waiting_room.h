@@ -27,7 +27,7 @@ namespace frag::aggregator {
 
 enum class Errand { idle, between, download, join };
 
-// HttpError 429 with Retry-After.
+// HttpError 429, whose Retry-After tells a client without a seat when to retry.
 class ComeBack : public http::HttpError {
  public:
   explicit ComeBack(int seconds);
@@ -42,13 +42,13 @@ class WaitingRoom {
   static constexpr int kReturnsPerSecond = 200;
   static constexpr int kLongestAbsence = 60;  // seconds
 
-  // Free again when its last copy is destroyed, which must happen before this object is.
+  // A connection slot, freed with its last copy. That must happen before the room is destroyed.
   using Seat = std::shared_ptr<const void>;
 
-  // There are no limits until this is called.
+  // Sets the limits on connections, in total and per address. Until then, only joins are limited.
   void limit(const http::ConnectionLimits& limits);
 
-  // Throws ComeBack if there is none for this errand.
+  // Takes a connection slot for a client at `address`. Throws ComeBack if `errand` gets none.
   Seat take(Errand errand, const std::string& address, rounds::Millis now);
 
   struct Stats {
@@ -67,7 +67,7 @@ class WaitingRoom {
   Stats stats_;
   int joining_ = 0;
   std::map<std::string, int> by_address_;
-  std::array<rounds::Millis, 4> returns_{};  // by errand: when the last one sent away is due
+  std::array<rounds::Millis, 4> returns_{};  // by Errand: the last retry time given out
 };
 
 }  // namespace frag::aggregator

@@ -10,19 +10,19 @@
 
 namespace frag {
 
-// Made by cmake/Embed.cmake; it has one file.
+// Returns the embedded wheel as a list of one file. cmake/Embed.cmake generates this function.
 std::vector<http::WebFile> worker_wheel_files();
 
 namespace aggregator {
 
-// GET /worker/{name}. It needs no token, since pip has none and the wheel holds no secret.
+// Serves the wheel at GET /worker/{name}, without a token: pip has none, and the wheel is public.
 http::Response wheel_answer(const http::Request& request);
 
-// "/worker/NAME.whl#sha256=..."
+// Returns the wheel's URL path with its digest: "/worker/NAME.whl#sha256=...".
 std::string path_of_wheel();
 
-// The command that installs it from https://ADDRESS, in any shell. pip does not know the
-// aggregator's certificate, so it checks the digest instead.
+// Returns the pip command, for any shell, that installs the worker from https://ADDRESS. pip does
+// not know the aggregator's certificate, so it checks the wheel's digest instead.
 std::string command_to_install_worker(const std::string& address);
 
 }  // namespace aggregator

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Adds the kept parts of the newest job of sites again, and compares the totals.
+// Verifies the totals of the newest federated job by adding its stored parts again.
 #pragma once
 
 #include <filesystem>
@@ -9,8 +9,8 @@
 
 namespace frag::aggregator {
 
-// Calls `report` with a line for each sum, and one for all. False if there is no job of sites.
-// Errc::bad_input if a total differs; Errc::refused if the directory is in use.
+// Recomputes the stored sums, and calls `report` with a line for each and a summary. False if there
+// is no federated job. Errc::bad_input if a total differs; Errc::refused if `state` is in use.
 bool replay_sums(const std::filesystem::path& state,
                  const std::function<void(const std::string& line)>& report);
 

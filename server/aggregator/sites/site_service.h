@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The endpoints for jobs of sites (trainer/federated/protocol.md), and the thread that adds their
-// parts.
+// The endpoints for federated jobs (trainer/federated/protocol.md), and the thread that adds parts.
 //
 // Thread-safe. One mutex guards the board; parts are received and added outside of it.
 #pragma once
@@ -22,7 +21,7 @@ namespace frag::aggregator {
 
 class SiteService {
  public:
-  // Resumes from `folder`. `authorizer` and `slots` must outlive it.
+  // Resumes the job stored in `folder`. `authorizer` and `slots` must outlive this object.
   SiteService(const std::filesystem::path& folder, sums::Clock clock, Authorizer& authorizer,
               UploadSlots& slots);
   ~SiteService();
@@ -31,7 +30,7 @@ class SiteService {
 
   void add_routes(http::Router& router);
   SumCounts counts();
-  // Ends all long polls.
+  // Ends all long polls, and tells the background thread to stop.
   void stop();
 
  private:
@@ -51,7 +50,7 @@ class SiteService {
   // Calls `use()` under the mutex, and then wakes all that wait.
   template <class Use>
   auto change(const Use& use);
-  // Answers with `view()` once its tag differs from the request's `seen`, or after some seconds.
+  // Long poll: answers with `view()` once its hash differs from the query's `seen`, or after 20 s.
   http::Response poll(const http::Request& request, const std::function<Json()>& view);
 
   void run_background();
