@@ -11,13 +11,13 @@ namespace frag {
 
 inline constexpr char kBatchesPath[] = "/v1/batches";
 
-// An answer ends with the batch that brings it to this size before packing. So a worker can take it
-// at once, and no request lasts while it computes; and its rights are checked again every few
+// A response ends with the batch that brings it to this size before packing. So a worker can read
+// it at once, no request stays open while it computes, and its rights are rechecked every few
 // steps.
 inline constexpr std::uint64_t kBytesOfBatchAnswer = std::uint64_t{8} << 20;
 
-// The batches from `skip` on: all, or with `every`, each n-th. What `source` refers to must outlive
-// the response.
+// Streams a task's batches from the query's `skip` on, or with `every`=N each N-th, up to
+// kBytesOfBatchAnswer. What `source` refers to must outlive the response.
 http::Response batches_answer(const trainer::BatchSource& source, RenderGate& gate,
                               const http::Request& request);
 

@@ -2,9 +2,9 @@
 //
 // Renders batches from the copies of datasets that owners keep at an aggregator: fragd --copies-of.
 //
-// It has no rights of its own. It reads a copy from the aggregator with the token of the request,
-// and so serves exactly those that may read that copy themselves. It holds one copy at a time,
-// since one job runs at a time. Thread-safe.
+// The mirror has no rights of its own. It reads a copy from the aggregator with the request's
+// token, and so serves only clients that may read that copy themselves. It holds one copy at a
+// time, since one job runs at a time. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -19,20 +19,20 @@ namespace frag {
 
 class CopyMirror {
  public:
-  // `aggregator` is its address, as in http://127.0.0.1:8090.
+  // `aggregator` is the aggregator's URL, as in http://127.0.0.1:8090.
   CopyMirror(std::string aggregator, const MirrorOptions& options);
 
-  // Never throws.
+  // Answers POST /v1/batches. Errors become responses, so it never throws.
   http::Response handle(http::Request& request) const { return router_.handle(request); }
 
-  // Deletes the images that it has fetched, once their last reader may no longer read them.
+  // Deletes the fetched images if their last reader has lost access. Call it periodically.
   void follow();
 
  private:
   struct Copy;
 
   std::string place_of(const std::string& id) const;
-  // HttpError with the aggregator's status.
+  // Asks the aggregator whether `token` may read the copy `id`, and throws HttpError if not.
   void require_reader(const std::string& id, const std::string& token) const;
   std::shared_ptr<Copy> copy_for(const http::Request& request);
 
@@ -43,7 +43,7 @@ class CopyMirror {
 
   std::mutex mutex_;  // guards all below
   std::shared_ptr<Copy> copy_;
-  std::string token_;  // of its last reader
+  std::string token_;  // of the last client that read copy_
 };
 
 }  // namespace frag

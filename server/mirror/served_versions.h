@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The versions of one dataset folder that a mirror serves: the one that is in the folder, and
-// earlier ones until they end. Those are opened when a client asks for them.
-//
-// Thread-safe.
+// The versions of one dataset folder that a mirror serves: the current one, and earlier ones until
+// they expire. An earlier version is opened when a client asks for it. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -27,16 +25,17 @@ class ServedVersions {
   // `cache` must outlive this object and its versions.
   ServedVersions(std::shared_ptr<const DatasetFolder> folder, SourceCache& cache);
 
-  Version newest() const;  // may be withdrawn, until its successor is open
-  // The dataset.json of such a successor of `version`, if it has other marks; else empty.
+  Version newest() const;  // may hold withdrawn images until its successor is open
+  // If `version` is the newest open one, and the folder has an unopened successor with other
+  // withdrawal marks, returns the successor's dataset.json. Otherwise returns "".
   std::string announced_after(const Version& version) const;
-  // Null if `id` is not that of an earlier version that is still served. HttpError 503 if it is,
-  // but cannot be opened.
+  // Returns the earlier version `id`, and opens it if needed. Null if it is unknown or has ended;
+  // HttpError 503 if it cannot be opened.
   Version earlier(const std::string& id);
 
-  // Switches to the version that is in the folder now, and closes those that have ended or are not
-  // in use. Returns a line for the log, or nothing. Call it from one thread, several times a
-  // second. A folder that cannot be opened is tried again after some seconds, or with `at_once`.
+  // Switches to the folder's current version, and closes ended or unused ones. Returns a line for
+  // the log, or "". Call it from one thread, several times a second. A folder that failed to open
+  // is retried after 5 s, or immediately with `at_once`.
   std::string follow(bool at_once);
 
  private:
@@ -44,7 +43,7 @@ class ServedVersions {
   struct Earlier {
     Version version;
     Clock::time_point used;
-    std::optional<std::time_t> end{};  // only if it is not kept on the disk
+    std::optional<std::time_t> end{};  // expiry, only for a version that is not kept on the disk
   };
 
   Version serve(std::shared_ptr<const DatasetFolder> folder, const ServedDataset* like,
@@ -58,10 +57,10 @@ class ServedVersions {
   SourceCache& cache_;
 
   // Only for follow().
-  std::string served_state_, failed_state_;  // of the folder's files
+  std::string served_state_, failed_state_;  // stamps of the metadata files served, or that failed
   Clock::time_point failed_at_;
 
-  std::mutex opening_;  // held while a version is opened; guards the next two
+  std::mutex opening_;  // held while a version is opened; guards withdrawn_ and opened_
   Marks withdrawn_;
   std::vector<std::weak_ptr<const ServedDataset>> opened_;  // also those that only streams use
 
