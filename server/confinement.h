@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Lets the kernel keep a process among its own files. That limits the harm of a crafted image, if a
-// decoder has a flaw, and of any path that leads elsewhere.
+// Sandboxes a process with Landlock, so that it can open only its own files. That limits the harm
+// of a crafted image, if a decoder has a flaw, and of any path that leads elsewhere.
 #pragma once
 
 #include <filesystem>
@@ -11,21 +11,21 @@
 
 namespace frag {
 
-// Files, and folders with all that is in them. Those that do not exist are passed over.
+// The files and whole folders that a confined process may use. Missing ones are ignored.
 struct AllowedPlaces {
   std::vector<std::filesystem::path> writable{}, readable{};
   std::vector<std::filesystem::path> programs{};  // may be read and run
 };
 
-// From now on, this thread and the threads and processes that it starts can open only these places.
-// Returns false, and changes nothing, if the kernel cannot do that.
+// Restricts this thread, and the threads and processes that it starts later, to `places`. Returns
+// false if the kernel cannot do that. In either case, it sets no_new_privs.
 bool confine(const AllowedPlaces& places);
 
 // The folders of the libraries that this process has loaded.
 std::vector<std::filesystem::path> folders_of_libraries();
 
-// Makes root the user `nobody`. Then confines it to its libraries, some files of the system, and
-// `folder`; it can run no program. Returns as confine(). Errc::io.
+// Drops root to the user `nobody`, and confines the caller to `folder` (writable), its libraries
+// and some system files. It can then run no program. False if the kernel cannot confine. Errc::io.
 bool confine_to(const std::filesystem::path& folder);
 
 }  // namespace frag

@@ -9,7 +9,7 @@
 
 namespace frag {
 
-// 503 with the `trouble`, unless that is empty. Otherwise 200, with the object of `warnings`.
+// Answers /healthz: 503 with `trouble` if that is not empty, else 200 with the object `warnings`.
 inline http::Response health_answer(const char* version, const std::string& trouble,
                                     const Json& warnings) {
   if (!trouble.empty()) return http::Response::problem(503, trouble);
