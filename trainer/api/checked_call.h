@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What every call of <frag/model.h> does with its precision, and with its errors: it lets only
-// frag::Error escape.
+// What the calls of <frag/model.h> share: parsing a precision, and letting only frag::Error escape.
 #pragma once
 
 #include <exception>
@@ -12,11 +11,10 @@
 
 namespace frag::trainer {
 
-// Absent for an empty name. Errc::usage for an unknown one.
+// Parses the name of a precision. Absent if `name` is empty; Errc::usage if it is unknown.
 std::optional<Precision> precision_named(const std::string& name);
 
-// Call it in a handler. It throws the current exception as an Error, if that is one of LibTorch, of
-// the file system or of the standard library.
+// Call it in a catch block. Rethrows the current std::exception, such as LibTorch's, as an Error.
 [[noreturn]] void rethrow_as_error();
 
 template <class Work>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A portable graph in the forms that other programs open (docs/scientists/elsewhere.md).
+// Packages a portable graph for bioimage.io hosts and for QuPath (docs/scientists/elsewhere.md).
 #pragma once
 
 #include <string>
@@ -11,17 +11,17 @@
 
 namespace frag::trainer {
 
-// A zip file in the format 0.5.3 of bioimage.io. `documentation` is Markdown. Errc::io.
+// Returns a zip file's bytes in bioimage.io's format 0.5.3. `documentation` is Markdown. Errc::io.
 std::string bioimageio_package(const Portable& graph, const std::string& name,
                                const std::vector<std::string>& classes,
                                const std::string& documentation, const ExportOptions& options);
 
 struct QupathClassifier {
   std::string json;
-  std::string name_of_graph;  // of the ONNX file that must lie next to it
+  std::string name_of_graph;  // the name of the ONNX file that must lie next to the JSON file
 };
 
-// `graph` gives a map.
+// Describes `graph`, which must give a map, as a pixel classifier of QuPath. Writes no file.
 QupathClassifier qupath_classifier(const Portable& graph, const std::string& name,
                                    const ModelCard& card, const std::vector<Colour>& colours);
 

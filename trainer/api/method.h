@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a Model does in the way of its kind. Only opening a model asks which kind that is.
+// The part of a Model that differs between classifiers of images and of pixels. Only opening a
+// model asks which kind it is.
 #pragma once
 
 #include <memory>
@@ -17,7 +18,7 @@
 
 namespace frag::trainer {
 
-// What it has shown on labelled images.
+// The result of evaluating a model on labelled images.
 class Test {
  public:
   Test() = default;
@@ -28,16 +29,16 @@ class Test {
   virtual const Trial& trial() const = 0;
   virtual const Verdict& verdict() const = 0;
   virtual std::vector<std::string> warnings() const = 0;
-  // Lines that come before the verdict.
+  // Returns the lines of metrics that are printed before the verdict.
   virtual std::string measures() const { return ""; }
   virtual Json json() const = 0;
-  // All that a page shows of it. It must outlive the report.
+  // Fills `report` with all that its page shows of this test, which must outlive the report.
   virtual void add_to(Report& report) const = 0;
 };
 
 struct ExportedFile {
   std::string bytes;
-  std::string input;     // in a few words
+  std::string input;     // the model's input in a few words, such as "input 64x64 px"
   std::string advice{};  // lines on how to prepare that input
 };
 
@@ -51,7 +52,7 @@ class Method {
   // The model's path as the user wrote it.
   const std::string& name() const { return name_; }
   virtual const ModelCard& card() const = 0;
-  // That of its training.
+  // Returns the verdict that training has stored in the model card; absent if there is none.
   std::optional<Verdict> verdict() const {
     if (card().verdict.is_null()) return std::nullopt;
     return verdict_of_figures(card().verdict, card().classes, name_);
@@ -63,7 +64,7 @@ class Method {
                                      const EvaluationRequest& request) = 0;
   virtual ExportedFile exported(const ExportOptions& options) const = 0;
   virtual Portable portable(const PortableRequest& request, bool forgets_sources) const = 0;
-  // Of its classes on maps.
+  // Returns the colour of each class on maps.
   virtual std::vector<Colour> colours() const = 0;
 
  private:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The two ways in which other machines compute the parts of a prediction: as the workers of a grid,
-// or each with its own share. Both only fill what the run keeps.
+// Spreads the parts of a prediction over machines: the workers of a grid, or commands that each
+// compute one share (--part). Both only fill the run's KeptWork, from which the results are joined.
 #pragma once
 
 #include "trainer/prediction/predict_run.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The PredictRun of each kind of model. `name` is the model's path as the user wrote it.
+// Runs a prediction for each kind of model. `name` is the model's path as the user wrote it.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 
 namespace frag::trainer {
 
-// The classifier is packed in that precision, and `predictor` has the views of the options.
+// A classifier that is packed in `precision`, with a predictor for the `views` of the options.
 struct ReadyClassifier {
   const std::string& name;
   Classifier& classifier;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A verdict as the type of <frag/model.h>. A pure function.
+// Converts the trainer's Verdict to the public type of <frag/model.h>.
 #pragma once
 
 #include "frag/model.h"
