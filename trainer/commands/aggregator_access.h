@@ -12,15 +12,16 @@ namespace frag::trainer {
 struct AggregatorAccess {
   std::string url;
   std::string token;
-  std::string invitation;  // a file; if there is one, open() takes the other two from it
+  std::string invitation;  // a file's path; if it is set, open() takes `url` and `token` from it
 
-  // Lets all requests of this process use the invitation's certificate and the tokens of its
-  // mirrors. May be repeated, to read the files again. Errors as http::read_invitation() and
-  // http::know_servers(); cli::MissingError if there is neither an address nor an invitation.
+  // Registers the token for all requests of this process, and an invitation's certificate and
+  // mirror tokens. Call it again to reread the files. Throws as http::read_invitation() and
+  // http::know_servers(), or cli::MissingError without an address or an invitation.
   void open();
 };
 
-// --aggregator, --invitation, --token and the options of connections. `role` as for add_token().
+// Adds the options --aggregator, --invitation, --token and those of connections. `role` tells the
+// help which role the token needs, as in "the role submit".
 void add_aggregator(cli::Command& command, AggregatorAccess& access, const std::string& role);
 
 }  // namespace frag::trainer

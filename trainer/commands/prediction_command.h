@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the commands `predict` and `measure` share: their last flags, what they print, and their
-// exit status.
+// What the commands `predict` and `measure` share: flags, printed output and exit status.
 #pragma once
 
 #include <functional>
@@ -25,7 +24,8 @@ struct PredictArguments {
 
 void add_prediction_flags(cli::Command& command, const std::shared_ptr<PredictArguments>& given);
 
-// Calls `predict` with the options, and prints its answer. Throws if images were left out.
+// Calls `predict`, and prints its table, JSON or summary. Throws if images were left out, unless
+// this is one --part, or --skip-bad is given and some image has succeeded.
 void print_prediction(const PredictArguments& given,
                       const std::function<Predictions(const PredictOptions&)>& predict);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads the requests of a command that stays. A stop signal ends the wait with Errc::interrupted.
-// One thread at a time.
+// Reads the requests of a long-running command from standard input. A stop signal ends the wait
+// with Errc::interrupted. One thread at a time.
 #pragma once
 
 #include <cstdint>
@@ -11,13 +11,13 @@
 
 namespace frag::trainer {
 
-// Without its line break. Absent at the end of the input.
+// Waits for a line of standard input, and returns it without its line break. Absent at the end.
 std::optional<std::string> next_input_line();
-// Fills all of `bytes`. Errc::bad_input if the input ends before.
+// Fills all of `bytes` from standard input. Errc::bad_input if the input ends before.
 void read_input(std::span<std::uint8_t> bytes);
 
-// From now on, the process ends within seconds once nobody can read its answers, also while it is
-// busy. The end of the input says nothing, since requests may be piped in.
+// Starts a thread that ends the process within seconds, even if busy, once standard output has no
+// reader. The end of the input cannot serve as that sign, since requests may be piped in.
 void end_with_reader_of_output();
 
 }  // namespace frag::trainer
