@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The content of any weights file: a network and, if its card has views, a head for each scale.
+// A classifier of fragments, images or groups: a network and, with views, a head for each scale.
 #pragma once
 
 #include <optional>
@@ -16,35 +16,36 @@ namespace frag::trainer {
 
 struct FragmentAnswers {
   std::vector<float> probabilities;  // [fragments, classes]
-  std::vector<double> unfamiliar;    // per fragment; empty without a Familiarity
+  std::vector<double> unfamiliar;    // a Familiarity::distance() per fragment, or empty
 };
 
 struct Classifier {
-  // With views, its own last layer is that of the first scale.
+  // The network of fragments, or with views the encoder, whose last layer is the first scale's.
   Network network;
   std::vector<ViewHead> heads = {};  // in the order of the card's scales
-  // Of a fragment's features, or of the encoder's mean features of each scale that it always sees,
-  // joined. If it is absent, the card's textures tell what is unfamiliar.
+  // Detects out-of-distribution input from a fragment's features, or with views from the joined
+  // mean features of the scales that are always encoded. If absent, the card's textures do so.
   std::optional<Familiarity> familiarity = {};
-  std::optional<Network> trained = {};  // of the last scale, if that has a network of its own
+  std::optional<Network> trained = {};  // the last scale's own network, if it has one
 
   const ModelCard& card() const { return network.card(); }
 
-  // As Network::pack(), for both networks.
+  // Speeds up inference of `network` and `trained` by Network::pack(); returns `network`'s choice.
   Precision pack(std::optional<Precision> precision);
 
-  // Whose features the head of that scale takes.
+  // Returns the network whose features the head of `scale` takes.
   const Network& network_of(std::size_t scale) const {
     return scale < card().views.encoded() ? network : *trained;
   }
-  // Only without views. `symmetries` are the `views` of Network::probabilities().
+  // Classifies fragments, averaged over `symmetries` (see Network::probabilities()). Not for views.
   FragmentAnswers classify(const FragmentSet& set, int symmetries);
 
-  // A complete safetensors file. `verdict` is for the card, unless it is null.
+  // Returns the bytes of a complete safetensors file. A non-null `verdict` replaces the card's.
   std::string weights(const Json& verdict = {}) const;
 };
 
-// `card` is that of `weights`, or a copy with fewer records. Errors as Network's constructors.
+// Builds a classifier from `weights`. `card` is their card, or a copy with fewer records; `what`
+// names them in messages. Throws as Network's constructors, or Errc::usage for a model of pixels.
 Classifier classifier_of(ModelCard card, rounds::ModelWeights weights, const std::string& what,
                          const ModuleFile* module = nullptr);
 
