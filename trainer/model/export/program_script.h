@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A whole program as a TorchScript file.
+// Exports a models::Program as a TorchScript file.
 #pragma once
 
 #include <optional>
@@ -10,11 +10,11 @@
 namespace frag::trainer {
 
 struct ProgramScript {
-  std::string file;                 // its forward() gives a tensor, or a tuple of several
-  std::vector<at::Tensor> answers;  // of that file, for the example
+  std::string file;                 // the bytes; forward() gives a tensor, or a tuple of several
+  std::vector<at::Tensor> answers;  // the outputs of the saved file for the example
 };
 
-// nullopt if this build has no TorchScript.
+// Exports `program`, and runs the file on `example`. Absent if this build lacks TorchScript.
 std::optional<ProgramScript> script_of_program(const models::Program& program,
                                                const at::Tensor& example);
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// One scale of a classifier as an ordinary network, whose last layer is all linear layers
-// of the scale's head.
+// Turns one scale of a classifier into an ordinary network, for the exports.
 #pragma once
 
 #include <cstddef>
@@ -10,8 +9,8 @@
 
 namespace frag::trainer {
 
-// It has the scale's input and no temperature. A view's row holds
-// its logits, then the content and the gate of the attention, if there is one.
+// Returns the network of `scale`, with that scale's input size, no temperature, and all linear
+// layers of its head as the last layer: a view's logits, then any attention's content and gate.
 Network scale_network(const Classifier& classifier, std::size_t scale);
 
 }  // namespace frag::trainer
