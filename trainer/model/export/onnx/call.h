@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the tables of operators.cc and recent_operators.cc share.
+// Helpers for operators.cc and recent_operators.cc, which convert LibTorch's functions to ONNX.
 #pragma once
 
 #include <functional>
@@ -13,13 +13,13 @@ namespace frag::onnx {
 
 using Numbers = std::vector<std::int64_t>;
 
-// A call of one function of LibTorch.
+// A call of a LibTorch function that is to be converted: its arguments, its result and the graph.
 class Call {
  public:
   Call(const std::vector<Value>& arguments, const at::Tensor& result, Graph& into)
       : example(result), graph(into), arguments_(arguments) {}
 
-  const at::Tensor& example;  // the result
+  const at::Tensor& example;  // the call's result for the example input
   Graph& graph;
 
   const c10::IValue& at(std::size_t i) const { return arguments_.at(i).example; }
@@ -32,7 +32,7 @@ class Call {
   }
   const std::vector<std::string>& names(std::size_t i) const { return arguments_.at(i).names; }
 
-  // The name of a tensor or number; "" if it was left out.
+  // Returns the name of argument `i` in the graph, adding a constant if needed; "" if left out.
   std::string operator[](std::size_t i) const {
     if (!has(i)) return "";
     if (!names(i).empty()) return names(i).front();
@@ -58,7 +58,7 @@ inline Converter same_arguments(const char* type, std::size_t count) {
   };
 }
 
-// For Readers::recent, these come before the usual ones.
+// Returns the converters, by function name, that override the default ones for Readers::recent.
 const std::map<std::string_view, Converter>& recent_converters();
 
 }  // namespace frag::onnx

@@ -11,19 +11,18 @@
 
 namespace frag::onnx {
 
-// Adds what `layer` does in evaluation mode with `input`, a tensor of shape [n, sizes...], and
-// returns its result's name. Computes one example, because some operators need sizes.
+// Adds to `graph` what `layer` does in evaluation mode with `input`, a tensor of shape [n,
+// sizes...], and returns the result's name. Computes an example, since some operators need sizes.
 std::string convert_layers(const models::Layer& layer, const std::string& input,
                            const std::vector<std::int64_t>& sizes, Graph& graph);
 
-// A tensor of the graph, with its numbers for one input.
+// A tensor of the graph, with its value for the example input.
 struct Computed {
   std::string name;
   at::Tensor example;
 };
 
-// Adds a program to a graph for recent readers, computes it for the example, and returns its
-// outputs.
+// Adds `program` to a graph for Readers::recent, runs it on the example, and returns its outputs.
 std::vector<Computed> convert_program(const models::Program& program, const Computed& input,
                                       Graph& graph);
 
