@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Items as points with a few hundred principal components. Clusters and heads on those take a
-// moment, so a person need not wait for them. Immutable; equal thread counts give equal bits.
+// Reduces the features of items to a few hundred principal components, so that clustering and
+// fitting are fast enough for interactive use. Immutable; equal thread counts give equal bits.
 #pragma once
 
 #include <cstdint>
@@ -13,24 +13,24 @@
 namespace frag::trainer {
 
 struct Clusters {
-  std::vector<std::uint32_t> of_items;  // numbers from 0; the largest cluster is the first
+  std::vector<std::uint32_t> of_items;  // each item's cluster, from 0; the largest cluster is 0
   std::vector<float> distances;         // of each item to the centre of its cluster, squared
 };
 
 class FeatureSpace {
  public:
-  // From the standardised mean features of all scales. There is at least one item.
+  // Reduces the standardised mean features of all scales. `items` is at least 1.
   FeatureSpace(std::span<const Bags> scales, std::size_t items);
 
-  // At most `count`, by k-means.
+  // Groups the items into at most `count` clusters, by k-means.
   Clusters clusters(std::size_t count, std::uint64_t seed) const;
 
-  // [items, classes], by ridge regression on those rows. Each class is among them.
+  // Fits ridge regression to `rows`, which include every class, and returns [all items, classes].
   std::vector<float> scores(const Labels& labels, const ItemRows& rows) const;
 
  private:
   std::int64_t items_;
-  std::vector<float> points_;  // [items, components]; all features would give the length 1
+  std::vector<float> points_;  // [items, components]; before the reduction, the RMS length is 1
 };
 
 }  // namespace frag::trainer

@@ -20,27 +20,27 @@ struct Examples {
   std::vector<float> weights{};          // with the mean 1; empty: all are 1
 };
 
-// All that ridge regression needs of examples. Sums are weighted, and taken about `mean`.
+// The sufficient statistics for ridge regression. Sums are weighted, and centred on `mean`.
 struct ExampleSums {
   double count = 0;
-  std::vector<double> shares;        // [classes], of the count
+  std::vector<double> shares;        // [classes]: each class's share of `count`
   std::vector<double> mean;          // [width]
   std::vector<double> products;      // [width, width]
   std::vector<double> with_targets;  // [width, classes]
 };
 
-// Ridge regression to one-hot targets, once for each penalty per feature. A class without examples
-// scores -1 and never wins. Errc::bad_input if the sums are not those of real features.
+// Fits ridge regression to one-hot targets, and returns a head for each penalty (per feature). A
+// class without examples scores -1 and never wins. Errc::bad_input if no features give such sums.
 std::vector<LinearHead> fit_ridge(const Examples& examples, std::span<const double> penalties);
 std::vector<LinearHead> fit_ridge(const ExampleSums& sums, std::span<const double> penalties);
 
-// Multinomial logistic regression: the least mean cross entropy plus decay / 2 times the squared
-// weights. `rough` takes fewer steps in 32 bits, for many examples.
+// Fits multinomial logistic regression: minimises the mean cross-entropy plus decay / 2 times the
+// squared weights. `rough` takes fewer steps in 32 bits, for many examples.
 enum class Convergence { exact, rough };
 LinearHead fit_logistic(const Examples& examples, double decay,
                         Convergence convergence = Convergence::exact);
 
-// Gated attention, for a class that a few views decide. Its width is the number of classes.
+// Fits gated attention, for a class that a few views decide. Its width is the number of classes.
 ViewHead fit_attention(const Examples& examples);
 
 }  // namespace frag::trainer

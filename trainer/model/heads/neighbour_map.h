@@ -12,10 +12,10 @@
 
 namespace frag::trainer {
 
-// This many items are laid out exactly. Each of the others is put among its nearest three of those.
+// t-SNE lays out at most this many items. Each other item is put among its nearest three of them.
 inline constexpr std::size_t kMapLandmarks = 600;
 
-// [items, 2], within [0, 1], from the mean features of all `scales`. It does not know the classes.
+// Returns t-SNE points, [items, 2] in [0, 1], from the mean features of all `scales`, not labels.
 std::vector<float> neighbour_map(std::span<const Bags> scales, std::size_t items);
 
 }  // namespace frag::trainer

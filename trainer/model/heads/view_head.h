@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What turns the features of an image's views into logits. Values and pure functions.
-//
-// A scale's logits are the mean of those of its views, weighted by the softmax of their attention.
-// An image's logits are the mean over its scales.
+// The heads that turn the features of an image's views into logits. A scale's logits are the mean
+// over its views, weighted by the softmax of their attention; an image's are the mean over scales.
 #pragma once
 
 #include <cstddef>
@@ -15,12 +13,12 @@
 
 namespace frag::trainer {
 
-// Its outputs are weight x features + bias.
+// A linear layer: its outputs are weight x features + bias.
 struct LinearHead {
   std::vector<float> weight;  // [outputs, features] row by row
   std::vector<float> bias;    // [outputs]
 
-  // `features` has whole rows; appends the outputs for each.
+  // Appends to `outputs` the layer's outputs for each row of `features`.
   void apply(std::span<const float> features, std::vector<float>& outputs) const;
 };
 
@@ -31,13 +29,13 @@ struct GatedAttention {
   std::vector<float> score;  // [width]; empty: all views have the attention 0
 };
 
-// The head of one scale.
+// The classification head of one scale: a layer for each view's logits, and optional attention.
 struct ViewHead {
   LinearHead classes;
   GatedAttention attention = {};
 };
 
-// What a head makes of each view.
+// The logits and the attention that a head gives to each view.
 struct ViewOutputs {
   std::vector<float> logits;     // [views, classes] row by row
   std::vector<float> attention;  // [views]
@@ -45,17 +43,17 @@ struct ViewOutputs {
   void append(const ViewOutputs& more);
 };
 
-// `features` is [views, features] row by row.
+// Returns each view's logits and attention. `features` is [views, features], row by row.
 ViewOutputs apply_head(const ViewHead& head, std::span<const float> features);
 
-// The share of each view in its scale's logits; they sum to 1.
+// Returns each view's weight in its scale's logits: the softmax of the attention.
 std::vector<float> view_shares(const ViewOutputs& outputs);
 
-// Whether the outputs of the first scale are the image's answer.
+// Whether the first scale is so confident that no other is needed. False without a `shortcut`.
 bool takes_shortcut(const ViewOutputs& first, const std::optional<Shortcut>& shortcut);
 
-// The logits of an image or group, from the outputs of each scale. Every scale has a view, unless
-// the first one takes the shortcut.
+// Returns the logits of an image or group: the mean over the scales of their views' weighted
+// logits. Every scale must have a view, unless the first one takes the shortcut and decides alone.
 std::vector<float> pooled_logits(std::span<const ViewOutputs> scales,
                                  const std::optional<Shortcut>& shortcut = {});
 
