@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Finds what a prediction may pass over, such as empty glass: pieces of an image that are even and
-// alike. Whether it does is for the model to say, on the spots where they differ most.
+// Finds uniform areas, such as empty glass, that a prediction may skip. The model decides whether
+// it does, by classifying samples from the spots where the area differs most.
 #pragma once
 
 #include <cstdint>
@@ -15,29 +15,30 @@ namespace frag::trainer {
 
 // Smaller images are always computed in full.
 inline constexpr std::int64_t kLeastPixelsToPassOver = std::int64_t{1} << 22;
-// The probability with which the model must give all samples one class.
+// An even area is skipped only if the model gives all its samples one class with this probability.
 inline constexpr float kSureOfEven = 0.9F;
 
 class EvenArea {
  public:
   struct Spot {
     std::size_t piece = 0;
-    std::int64_t x = 0, y = 0;  // in its image
+    std::int64_t x = 0, y = 0;  // pixels in the image of that piece
     bool operator==(const Spot&) const = default;
   };
 
-  // The levels of training are the yardstick. Without them, nothing is even. A sample shows the
-  // model at least the square of that edge around its spot.
+  // The tolerance is a share of the card's range of training levels; without those, nothing is
+  // even. A sample shows the model at least `edge_of_square` pixels squared around its spot.
   EvenArea(const ModelCard& card, std::int64_t edge_of_square);
 
-  // Adds that box of the image as a piece, if the area then is still even. Up to `most_specks` of
-  // its squares may have something else, such as dust; it returns these, for the model to look at
-  // too.
+  // add() adds `box` of the image to the area, or returns nullopt if the area would not stay even.
+  // Up to `most_specks` squares of this edge in pixels may be uneven, such as by dust. It returns
+  // their corners, for the model to classify too.
   static constexpr int kEdgeOfSpeck = 32;
   std::optional<std::vector<Spot>> add(std::size_t piece, const Image& image, const Box& box,
                                        std::size_t most_specks = 0);
-  // The darkest and the brightest in the channel that varies most, and the roughest. These may be
-  // dust, so it adds the squares that are extreme as a whole, if they differ. None without pieces.
+  // Returns the spots for the model to classify: the darkest and brightest in the channel that
+  // varies most, and the roughest. These may be dust, so it adds the squares whose means are
+  // extreme, if they differ. Empty if nothing was added.
   std::vector<Spot> samples() const;
 
  private:

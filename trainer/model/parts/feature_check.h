@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Compares a row of features from a worker with the same row as its owner has computed it. Pure
-// functions.
+// Verifies a worker's features against one row that the job's owner has computed again.
 #pragma once
 
 #include <cstddef>
@@ -12,11 +11,11 @@
 
 namespace frag::trainer {
 
-// With this many rows in a part, computing one of them again is a small share of the work.
+// The rows that a part needs so that verifying one of them is a small share of the work.
 inline constexpr std::size_t kRowsPerCheck = 40;
 
-// Why row number `row` of `rows` cannot be `own` up to rounding; empty if it can. The yardstick is
-// how much the rows differ from each other.
+// Returns why row number `row` of `rows` differs from `own` by more than rounding; empty if it does
+// not. The tolerance grows with the spread of the rows.
 std::string fault_of_features(std::span<const float> rows, std::size_t row,
                               std::span<const float> own, Precision precision);
 
