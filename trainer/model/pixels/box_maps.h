@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What any classifier of pixels makes of some boxes of an image, from one MapInput around them.
+// Maps boxes of an image with any classifier of pixels, from one MapInput that surrounds them.
 #pragma once
 
 #include <functional>
@@ -12,39 +12,39 @@
 
 namespace frag::trainer {
 
-// The pixels whose probabilities decide the classes in `box`.
+// Returns `box` widened by the radius of the smoothing, within `image`.
 Box box_to_classify(const Box& box, const Box& image, double smoothing);
 
-// [features, pixels of `box`]: the filters, then the components of each map. Any thread.
+// Returns [features, pixels of `box`]: the filters, then the components of each map. Thread-safe.
 std::vector<float> pixel_features(const FilterBank& filters, std::span<const PatchMap> maps,
                                   const PixelWindow& pixels, const Box& box);
 
-// The class numbers in `box`, as a grey image. `probabilities` is [classes, pixels of `known`],
-// which includes box_to_classify(). `smoothed` gets those that decide: [classes, pixels of `box`].
-// Any thread.
+// Smooths `probabilities`, [classes, pixels of `known`], and returns the most probable classes in
+// `box` as a grey image. `known` includes box_to_classify(). `smoothed` gets the smoothed
+// probabilities, [classes, pixels of `box`]. Thread-safe.
 Image classes_in(const Box& box, std::span<const float> probabilities, const Box& known,
                  double smoothing, std::vector<float>* smoothed = nullptr);
 
-// The pixels of the image along one pixel of a MapInput.
+// Returns the factor by which a MapInput is smaller than the image; 1 without a network.
 std::int64_t shrink_of(const PixelClassifier& classifier);
-// Of one core, as estimated.
+// Estimates the seconds that one core needs to map one pixel.
 double seconds_of_pixel(const PixelClassifier& classifier);
 
-// What must be known to map `box`. `margin` is that of a network.
+// Returns the box of pixels that mapping `box` reads. `margin` applies only to a network.
 Box box_to_read(const PixelClassifier& classifier, const Box& box, const Box& image,
                 std::int64_t margin = kMarginOfNetwork);
-// It also serves boxes that lie up to kMarginOfNetwork of its pixels beyond that one.
+// Reads the pixels needed to map `box`, or boxes up to kMarginOfNetwork input pixels beyond it.
 MapInput read_input(const PixelClassifier& classifier, const DecodedSource& pixels, const Box& box);
-// The part of an input that `box` needs.
+// Returns a copy of the part of `input` that is needed to map `box`.
 MapInput narrowed(const PixelClassifier& classifier, const MapInput& input, const Box& box,
                   std::int64_t margin = kMarginOfNetwork);
 
 struct BoxToMap {
   Box box;
-  std::int64_t block = 0;  // as in PixelFamiliarity; 0: no blocks are described
+  std::int64_t block = 0;  // edge of the blocks to describe for PixelFamiliarity; 0: none
 };
 
-// The smallest around them; there is at least one.
+// Returns the bounding box of `tiles`, which must not be empty.
 Box box_of_all(std::span<const BoxToMap> tiles);
 
 struct PixelsWanted {
@@ -52,16 +52,15 @@ struct PixelsWanted {
   int views = 1;  // of a network, as in Network::map_pixels()
 };
 
-// The classifier is packed. It calls `visit` on any thread, with the place in `boxes` as the tile's
-// number, and uses all threads unless side_by_side() calls it.
+// Maps each box with the packed classifier, and calls `visit` on any thread, with the index in
+// `boxes` as the tile's number. Uses all threads unless side_by_side() calls it.
 void map_boxes(PixelClassifier& classifier, const MapInput& input, std::span<const BoxToMap> boxes,
                const PixelsWanted& wanted, const std::function<void(MappedTile&)>& visit);
 
-// The squares of a grid that touch that point or box of the image. `edge` counts pixels of the
-// input.
+// Widens `point`, a box of the image, to whole squares of a grid of `edge` pixels of the input.
 Box square_at(const PixelClassifier& classifier, const Box& point, std::int64_t edge);
 
-// The map of a small box that the input serves, as one block.
+// The map of one small box, which map_sample() describes as a single block for PixelFamiliarity.
 struct MappedSample : MappedTile {
   Box box;
 };

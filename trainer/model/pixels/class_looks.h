@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What each class looks like, however much of it an image has. A specimen with no
-// pores, or with twice as many, has unusual blocks, but the usual looks. A value.
+// Describes the brightness and texture of each class, however much of it an image has. A specimen
+// with no pores, or with twice as many, has unusual blocks, but its classes look as usual.
 #pragma once
 
 #include <cstddef>
@@ -13,15 +13,15 @@ namespace frag::trainer {
 
 class ClassLooks {
  public:
-  // Per channel: the mean level, its deviation, and the steps over one pixel and over three.
+  // Statistics per channel: mean level, deviation, and mean differences over 1 and 3 pixels.
   static constexpr std::size_t kPerChannel = 4;
 
-  // `classes` is the map of `pixels`.
+  // Adds each labelled pixel to the statistics of its class. `classes` is the map of `pixels`.
   void add(const Image& pixels, const Image& classes);
   void add(const ClassLooks& more);
 
-  // Two rows per class, for its inside and its rim: the share of the area, and then the numbers of
-  // each channel, as shares of the range of levels. They are -1 for too few pixels.
+  // Returns two rows per class, for its inside and its rim: the share of the area, then each
+  // channel's statistics as shares of the range of levels, or -1 if the pixels are too few.
   std::vector<float> table(std::size_t classes) const;
 
  private:
@@ -29,11 +29,11 @@ class ClassLooks {
     double area = 0;
     std::vector<double> levels{};
   };
-  std::vector<Sums> sums_;  // by row
+  std::vector<Sums> sums_;  // per class: its inside, then its rim
 };
 
-// For the tables of an image and of the training. It is at most 1 if the image has other shares of
-// the classes, but each of them looks as it did. With the same shares, it is infinite.
+// Compares an image's ClassLooks::table() with the training's. At most 1 if the image has other
+// shares of the classes, but each class looks as in training. Infinite if the shares are alike.
 double distance_of_looks(const std::vector<float>& own, const std::vector<float>& trained,
                          std::size_t classes);
 

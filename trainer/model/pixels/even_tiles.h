@@ -10,8 +10,8 @@
 
 namespace frag::trainer {
 
-// Removes the tiles that it passes over, and returns their result, whose head counts their pixels
-// as "passed". `input` is from read_input() for all of them. Threads as map_boxes().
+// Maps uniform tiles from samples, removes them from `tiles`, and returns their result, whose head
+// counts their pixels as "passed". `input` is read_input() of all tiles. Threads as map_boxes().
 ComputedPart pass_over_even(PixelClassifier& classifier, const MapInput& input,
                             const PixelsWanted& wanted, std::vector<BoxToMap>& tiles);
 

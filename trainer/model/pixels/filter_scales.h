@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The numbers that define the filters and the smoothing, for `predict` and for exported graphs. A
-// change of one is a new version of classifiers of pixels.
+// The constants of the filters and the smoothing, shared by `predict` and exported graphs. Changing
+// one requires a new version of the classifiers of pixels.
 #pragma once
 
 #include <array>
@@ -11,19 +11,20 @@
 
 namespace frag::trainer {
 
-// Each octave is twice as blurred as the one before. From the third on, it has half its size.
+// The edge of each octave's cells in pixels. Each octave is twice as blurred as the one before.
 inline constexpr std::array<int, FilterBank::kBrightnesses> kOctaveSteps{1, 1, 2, 4, 8, 16};
 inline constexpr std::size_t kOctavesOfTexture = 4, kOctavesOfColour = 3;
-inline constexpr std::array<double, 2> kTextureSigmas{2, 6};  // times the octave's own
+inline constexpr std::array<double, 2> kTextureSigmas{2, 6};  // multiples of the octave's sigma
 inline constexpr double kResponsesPerDeviation = 10, kFlatSlope = 1e-3;
 
-// The filters read this far around whole cells of the last octave.
+// The margin in pixels that the filters read around whole cells of the last octave.
 inline constexpr std::int64_t kFilterMargin = 224;
 
-// How blurred an octave is, and the blur that makes it so.
+// Returns the sigma of an octave's total blur, in its own cells.
 inline double sigma_in_cells(std::size_t octave) {
   return octave == 0 ? 1 : 2;
 }
+// Returns the sigma, in cells, of the blur that makes an octave from the one before.
 inline double blur_of_octave(std::size_t octave) {
   return octave == 0 ? 1 : 1.73;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Filters at 1 to 32 pixels, which do not depend on the direction (docs/reference/pixels.md). A
-// pixel's features do not depend on the box that it is asked in. Thread-safe.
+// Rotation-invariant filters at scales of 1 to 32 pixels (docs/reference/pixels.md). A pixel's
+// features do not depend on the box that they are computed for. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -15,18 +15,18 @@
 namespace frag::trainer {
 
 struct FilterBank {
-  std::int64_t channels = 1;  // images are converted to these
+  std::int64_t channels = 1;  // images are converted to this many channels
   double deviation = 1;       // of the levels in training, in the unit of ModelCard
 
   static constexpr std::size_t kBrightnesses = 6;
 
-  // Responses, brightnesses, and the colours if there are any. The last two are in deviations.
+  // Counts a pixel's features: responses, then brightnesses and any colours, both in deviations.
   std::size_t features() const;
-  // Each is sign(x) log(1 + |x|) of a number that grows with the contrast.
+  // Counts the leading features that are sign(x) log(1 + |x|) of an x that grows with the contrast.
   std::size_t responses() const;
 
-  // `box` lies in the image, and `planes` is [features, its pixels]. Errc::bad_input if the image's
-  // channels cannot be converted.
+  // Writes the features of `box`, which lies in the image, to `planes`: [features, pixels].
+  // Errc::bad_input if the image's channels cannot be converted.
   void apply(const PixelWindow& pixels, const Box& box, std::span<float> planes) const;
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What any classifier of pixels makes of one tile of a LabelImage. A value.
+// The result of any classifier of pixels for one tile of a LabelImage.
 #pragma once
 
 #include <cstddef>
@@ -13,10 +13,10 @@ namespace frag::trainer {
 
 struct MappedTile {
   std::size_t number = 0;
-  Image classes{};                       // grey
+  Image classes{};                       // a grey image of class numbers
   std::vector<float> probabilities{};    // [classes, pixels]
-  std::vector<DescribedBlock> blocks{};  // only if they are wanted
-  std::vector<double> feature_sums{};    // over its pixels; the same
+  std::vector<DescribedBlock> blocks{};  // for PixelFamiliarity; only on request
+  std::vector<double> feature_sums{};    // each feature's sum over the tile; only on request
   Image depths{};                        // grey, up to kFullDepth; only from a network of objects
 };
 

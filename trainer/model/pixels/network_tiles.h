@@ -16,25 +16,26 @@
 
 namespace frag::trainer {
 
-// In pixels of the network's input. `tests/results/pixels.py margins` measures the seams.
+// The context that a network gets around a box, in pixels of its input. `tests/results/pixels.py
+// margins` measures the seams.
 inline constexpr std::int64_t kMarginOfNetwork = 64;
 
 struct TilesWanted {
   int views = 1;           // as in Network::map_pixels()
-  std::int64_t block = 0;  // as in PixelFamiliarity; 0: no blocks are described
+  std::int64_t block = 0;  // edge of the blocks to describe for PixelFamiliarity; 0: none
 };
 
-// Whole cells of the stride around the box and its margin, which is a multiple of the stride.
+// Widens `box` by `margin` input pixels (a multiple of the stride), then to the stride's grid.
 Box box_for_network(const ModelCard& card, const Box& box, const Box& image,
                     std::int64_t margin = kMarginOfNetwork);
 MapInput input_of_network(const ModelCard& card, const DecodedSource& pixels, const Box& box);
 
-// The network's answers for such an input.
+// Runs a network of pixels once on a MapInput, and holds its outputs to cut tiles from.
 class MappedRegion {
  public:
   MappedRegion(Network& network, const MapInput& input, int views);
 
-  // For a box within it; `block` as above.
+  // Returns the map of `box`, which lies in the input, with blocks of the edge `block` (0: none).
   MappedTile tile(const Box& box, std::int64_t block, bool with_features) const;
 
  private:
@@ -45,11 +46,11 @@ class MappedRegion {
   const PixelAnswers answers_;
 };
 
-// Squares of this many tiles per edge are computed together.
+// Returns the edge, in tiles, of the squares that the network computes in one pass.
 std::size_t tiles_per_region(const ModelCard& card);
 
-// The network is packed. `tiles` are numbers in a LabelImage of the image's size. It calls `visit`
-// on any thread, and uses all of them unless side_by_side() calls it.
+// Maps `tiles`, numbered as in a LabelImage of the image's size, with the packed network. Calls
+// `visit` on any thread, and uses all threads unless side_by_side() calls it.
 void map_tiles(Network& network, const DecodedSource& pixels, std::span<const std::size_t> tiles,
                const TilesWanted& wanted, const std::function<void(MappedTile&)>& visit);
 

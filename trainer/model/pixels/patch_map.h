@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What an encoder sees at each place of an image. Fragments overlap, and neighbours are turned
-// differently; their patches are blended, so the map has no seams.
+// An encoder's patch features at each pixel of an image. Fragments overlap, and neighbours are
+// turned differently; their patches are blended, so the map has no seams.
 #pragma once
 
 #include <cstdint>
@@ -21,42 +21,42 @@ inline constexpr std::int64_t kPatchGrid = 16, kPatchComponents = 48;
 
 struct PatchScale {
   std::int64_t factor = 1;           // a fragment has kPatchTile times this many pixels per edge
-  std::vector<std::int64_t> depths;  // of the encoder
-  LinearHead components{};           // from the features of these
+  std::vector<std::int64_t> depths;  // the encoder's blocks or stages whose maps are read
+  LinearHead components{};           // the PCA of a patch's features at these depths
 
   std::size_t features() const { return components.bias.size(); }
 };
 
-// Clockwise.
+// Returns the clockwise quarter turns with which the encoder sees the fragment at that place.
 inline std::size_t quarters_of_fragment(std::size_t row, std::size_t column) {
   return 2 * (row % 2) + column % 2;
 }
 
-// What a PatchMap does along one edge of an image.
+// How a PatchMap places its fragments and blends their patches along one axis of an image.
 struct PatchAxis {
-  std::vector<std::int64_t> starts;  // of the fragments
-  std::vector<float> shares;         // [their patches, pixels]
+  std::vector<std::int64_t> starts;  // each fragment's first pixel
+  std::vector<float> shares;         // blending weights: [patches of all fragments, pixels]
 };
 PatchAxis patch_axis(std::int64_t length, std::int64_t factor);
 
 class PatchMap {
  public:
-  // `scale` must outlive it.
+  // `scale` must outlive the map.
   PatchMap(const PatchScale& scale, const Box& image);
 
   std::size_t features() const { return scale_->features(); }
 
-  // The numbers of the fragments that the pixels of `box` need.
+  // Returns the numbers of the fragments that the pixels of `box` need.
   std::vector<std::size_t> fragments_of(const Box& box) const;
-  // Before they become components: [patches, features]. Any thread.
+  // Encodes one fragment, and returns [patches, features] before the PCA. Thread-safe.
   std::vector<float> patches(Network& encoder, const PixelWindow& pixels,
                              std::size_t fragment) const;
 
-  // Computes the fragments of these boxes, on all threads, and forgets all others. `done` gets the
-  // share of each.
+  // Computes the fragments that `boxes` need, on all threads, and forgets all others. `done` is
+  // called after each fragment with its share of the work.
   void prepare(Network& encoder, const PixelWindow& pixels, std::span<const Box> boxes,
                const std::function<void(double)>& done = {});
-  // For a box within a prepared one; `planes` is [components, its pixels]. Any thread.
+  // Writes [components, pixels] of `box`, which lies in a prepared box, to `planes`. Thread-safe.
   void apply(const Box& box, std::span<float> planes) const;
 
  private:

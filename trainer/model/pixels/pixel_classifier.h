@@ -31,19 +31,19 @@ struct PixelClassifier {
   std::optional<Network> encoder{};  // present with `patches`
   Perceptron head{};                 // reads the filters, then the patches
   double smoothing = 0;              // sigma of the blur of its probabilities, in pixels
-  LabelRule labels{};                // of its training
+  LabelRule labels{};                // how the masks of its training were read
   std::vector<double> shares{};      // of the classes in complete training masks; may be empty
   std::optional<PixelFamiliarity> familiarity{};  // absent with too few images, and before 0.5.0
 
   std::optional<Network> network{};  // instead of filters, patches, head and smoothing
 
-  // The number of those that describe a place, for `familiarity`.
+  // Returns the number of features per pixel that `familiarity` compares.
   std::size_t features() const { return network ? models::kUnetFeatures : filters.features(); }
-  // As Network::pack(), for whichever network it has.
+  // Speeds up inference of `encoder` or `network` by Network::pack(), and sets `packed_in`.
   void pack(std::optional<Precision> precision);
   Precision packed_in = Precision::full;
   std::vector<PaletteEntry> palette() const { return palette_of(card, labels); }
-  // A complete safetensors file.
+  // Returns the bytes of a complete safetensors file.
   std::string weights() const;
 };
 
@@ -52,7 +52,7 @@ PixelClassifier pixel_classifier_of(Network network);
 inline bool classifies_pixels(const Json& card) {
   return card.contains("pixels") || card.contains("shrink");
 }
-// Errc::bad_input begins with `what`.
+// Builds the classifier from a file's weights. Throws Errc::bad_input that begins with `what`.
 PixelClassifier pixel_classifier_of(rounds::ModelWeights weights, const std::string& what);
 
 }  // namespace frag::trainer

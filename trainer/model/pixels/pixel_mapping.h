@@ -15,19 +15,19 @@
 
 namespace frag::trainer {
 
-// Errc::usage unless the classifier can give the mean of that many views.
+// Throws Errc::usage unless the classifier can average that many views: 1, or for a network 2 or 8.
 void require_views(const PixelClassifier& classifier, int views);
 
 struct MapScope {
   const LabelImage* region = nullptr;  // 0 for the pixels to map; null: all
-  bool passes_over = false;            // even tiles of a large image
+  bool passes_over = false;            // whether to skip uniform tiles of a large image
   double seconds_of_pixel = 0;
 };
 
-// Each part is a square of tiles. side_by_side() may compute them, also while one is taken.
+// Maps one image in parts, each a square of tiles. side_by_side() may compute them, even in take().
 class PixelMapping final : public ImageParts {
  public:
-  // All must outlive it, and the classifier is packed.
+  // The classifier must be packed. It, the pixels and the scope's region must outlive the mapping.
   PixelMapping(PixelClassifier& classifier, const DecodedSource& pixels, PixelsWanted wanted,
                MapScope scope = {});
 
@@ -37,7 +37,7 @@ class PixelMapping final : public ImageParts {
   ComputedPart compute(std::size_t part, Parcel* parcel) const override;
   void take(std::size_t part, const ComputedPart& result) override;
   double passed_over() const override { return passed_pixels_ / taken_pixels_; }
-  // After all parts. The means and the score are those of the tiles that touch the region.
+  // Returns the map after the last part. Its means and score cover all tiles that touch the region.
   PixelMap finish() &&;
 
  private:
@@ -56,7 +56,7 @@ class PixelMapping final : public ImageParts {
   std::vector<JudgedBlock> blocks_;
 };
 
-// All parts at once, without passing over any.
+// Maps a whole image in one call, without skipping uniform tiles. The classifier must be packed.
 PixelMap map_pixels(PixelClassifier& classifier, const DecodedSource& pixels,
                     PixelsWanted wanted = {});
 

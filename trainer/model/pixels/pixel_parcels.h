@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Orders and answers for tiles of a map, as python/worker/protocol.md describes them.
+// The orders that ask workers for tiles of a map, and their answers (python/worker/protocol.md).
 #pragma once
 
 #include <optional>
@@ -14,7 +14,7 @@
 
 namespace frag::trainer {
 
-// Adds a tile to a result. `sums` are those of its probabilities, which it need not have.
+// Appends `tile` to `result`. `sums` are its summed probabilities per class; `tile` may omit them.
 void add_tile(ComputedPart& result, const Box& box, const MappedTile& tile,
               const std::vector<double>& sums);
 
@@ -23,20 +23,20 @@ struct TileOfResult {
   LabelImage classes;
   std::optional<LabelImage> depths{};
 };
-// Both throw Errc::bad_input if the result is malformed.
+// These decode the tiles and the blocks of a result. Errc::bad_input if it is malformed.
 std::vector<TileOfResult> tiles_of_result(const ComputedPart& result);
 std::vector<DescribedBlock> blocks_of_result(const ComputedPart& result, std::size_t features);
 
-// As map_boxes(), into one result.
+// Maps `boxes` by map_boxes(), and returns them encoded in one result.
 ComputedPart result_of_boxes(PixelClassifier& classifier, const MapInput& input,
                              std::span<const BoxToMap> boxes, const PixelsWanted& wanted);
-// For a worker to compute that.
+// Returns the order and the pixels with which a worker computes result_of_boxes().
 Parcel parcel_of_boxes(const PixelClassifier& classifier, MapInput input,
                        std::span<const BoxToMap> boxes, int views);
 
 class PixelParcels final : public ParcelModel {
  public:
-  // It must outlive this. Pip workers compute only one of the `views`.
+  // `classifier` must outlive this object. Pip workers can compute its maps only if `views` is 1.
   explicit PixelParcels(PixelClassifier& classifier, int views = 1)
       : classifier_(classifier), views_(views) {}
 
