@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which images a portable graph takes.
+// Decides which images a portable graph takes.
 #pragma once
 
 #include "trainer/model/classifier.h"
@@ -8,7 +8,8 @@
 
 namespace frag::trainer::portable {
 
-// It says what it had to assume. `tile` is the edge of a map, whose margin is left to the caller.
+// Chooses a graph's channels, bits, pixel size and crop, and logs what it had to assume. `tile` is
+// the edge of a map, or 0 for a graph that classifies an image. The caller sets the margin.
 PortableInput input_for(const ModelCard& card, const Recipe& recipe, const PortableRequest& request,
                         std::int64_t tile = 0);
 

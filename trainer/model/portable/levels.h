@@ -17,33 +17,34 @@ struct Planes {
   Planes with(Term others) const { return {std::move(others), channels, bits}; }
 };
 
-// As SourcePixels, for raw levels that are cropped already.
+// Prepares cropped raw levels as SourcePixels does: the recipe's channels, bits, size and contrast.
 Planes as_source(const Term& raw, const PortableInput& input, const Recipe& recipe,
                  const ModelCard& card);
 
-// The map of a tile, [1, classes, tile, tile], but NaN if the raw levels have another scale.
+// Returns `map`, [1, classes, tile, tile], or NaNs if `raw` looks normalised or exceeds its bits.
 Term unless_misread(const Term& map, std::int64_t classes, const Term& raw,
                     const PortableInput& input);
 
-// As in_samples() and padded_to_square(); the latter takes one image.
+// Converts the planes to the card's bits and channels, as in_samples() does for an Image.
 Planes in_samples_of(const ModelCard& card, const Planes& planes);
 Planes in_channels_of(const ModelCard& card, const Planes& planes);
+// Pads one image to a square, as padded_to_square() does.
 Planes on_square(const Planes& planes);
 Term normalised_for(const ModelCard& card, const Planes& planes);
 
-// The size of the planes that a resizing takes.
+// The height and width of the planes that a Resizing takes.
 struct Extent {
   Term height, width;
-  std::int64_t edge = 0;  // of both, if it does not depend on the image
+  std::int64_t edge = 0;  // a square's edge if it is known at export; otherwise 0
 
   static Extent of_square(Steps& steps, std::int64_t edge) {
     return {steps.tensor_of(edge), steps.tensor_of(edge), edge};
   }
 };
 
-// Making one writes the steps that all planes of that extent share.
+// A function that resizes planes of one extent. Creating it writes the steps that all calls share.
 using Resizing = std::function<Planes(const Planes&)>;
-// As resize_area() and resize_bicubic().
+// These return the equivalents of resize_area() and resize_bicubic() for a program.
 Resizing area_resizing(const Extent& from, PixelSize to);
 Resizing bicubic_resizing(const Extent& from, std::int64_t to);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A classifier as one graph from an image's raw levels to its answers, with all that `predict` does
-// in between (docs/scientists/elsewhere.md). Each is compared with the classifier on a sample.
+// Exports a classifier as one graph from an image's raw levels to its answers, with all steps of
+// `predict` (docs/scientists/elsewhere.md). Each is compared with the classifier on a sample.
 #pragma once
 
 #include <cstdint>
@@ -23,15 +23,15 @@ struct PortableArray {
 struct Portable {
   PortableInput input;
   std::string onnx{}, torchscript{};
-  int opset = 0;                               // of the first
-  std::vector<std::string> duties{}, usage{};  // sentences, as in usage.h
+  int opset = 0;                               // the version of ONNX's operator set
+  std::vector<std::string> duties{}, usage{};  // sentences from duties_of() and usage_of()
   PortableArray sample{};
-  std::vector<PortableArray> answers{};  // for the sample
-  double difference = 0;  // the largest, between their probabilities and the classifier's
+  std::vector<PortableArray> answers{};  // the graph's outputs for `sample`
+  double difference = 0;  // the largest between the graph's and the classifier's probabilities
   bool has_familiarity = false;
 };
 
-// Both pack the classifier in 32 bits. Errc::bad_input names what cannot go into a graph;
+// These export the classifier in 32 bits. Errc::bad_input names what cannot go into a graph;
 // Errc::internal if the graph does not agree with the classifier.
 Portable make_portable(Classifier classifier, const PortableRequest& request);
 Portable make_portable(PixelClassifier classifier, const PortableRequest& request);

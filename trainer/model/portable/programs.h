@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What each kind of classifier computes from raw levels, [1, channels, height, width].
+// The steps of each kind of classifier, from raw levels of [1, channels, height, width] to outputs.
 #pragma once
 
 #include "trainer/model/classifier.h"
@@ -10,20 +10,20 @@
 
 namespace frag::trainer::portable {
 
-// As Predictor: probabilities [1, classes], then `unfamiliar` and `check`, each [1, 1] and -1 if
-// the classifier cannot tell.
+// Writes Predictor's steps for one image. Returns probabilities, [1, classes], then `unfamiliar`
+// and `check`, each [1, 1] and -1 if the classifier cannot tell.
 std::vector<Term> classify_image(const Classifier& classifier, const Recipe& recipe,
                                  const PortableInput& input, const Term& raw);
 
-// The edge of the tiles that a map of this classifier shows; 0 if it sees only whole images.
+// Returns the edge of the squares that classify_tiles() classifies; 0 for a model of whole images.
 std::int64_t edge_of_mapped_tiles(const ModelCard& card);
-// [1, classes, tile, tile]: the probabilities of such tiles, upright and side by side. A classifier
-// that has learned from ready-made tiles takes one of them, with all its views.
+// Classifies upright squares side by side, and returns their probabilities as a map, [1, classes,
+// tile, tile]. A classifier trained on ready-made tiles takes one square, with all its views.
 Term classify_tiles(const Classifier& classifier, const Recipe& recipe, const PortableInput& input,
                     const Term& raw);
 
-// The same with the probabilities of map_pixels(). The tile is a multiple of 16. A network of
-// objects then gives its depths, [1, 1, tile, tile].
+// Writes the steps of map_pixels() for a tile whose edge is a multiple of 16. Returns the
+// probabilities, [1, classes, tile, tile], and for objects also the depths, [1, 1, tile, tile].
 std::vector<Term> classify_pixels(const PixelClassifier& classifier, const PortableInput& input,
                                   const Term& raw);
 

@@ -11,15 +11,15 @@
 
 namespace frag::trainer::portable {
 
-// The bits of the request's sample: 8 or 16.
+// Returns the bits, channels and size of the page of `request.sample` that the recipe selects.
 PageInfo page_of_sample(const PortableRequest& request, const Recipe& recipe);
 
-// Raw levels for that input. For a map, an image is cut or mirrored to the size of a tile.
-// Errc::bad_input if it has other bits; errors as ImageFile.
+// Returns the request's sample or a synthetic one as raw levels, [1, channels, height, width]; for
+// a map, cut or mirrored to a tile. Errc::bad_input if it has other bits; errors as ImageFile.
 at::Tensor sample_for(const PortableInput& input, const PortableRequest& request,
                       const ModelCard& card, const Recipe& recipe);
 
-// What `predict` makes of such levels, if they have the right pixel size.
+// Prepares raw `levels` as `predict` prepares a file that has the right pixel size already.
 Picture picture_of_sample(const at::Tensor& levels, const PortableInput& input,
                           const ModelCard& card, Recipe recipe);
 

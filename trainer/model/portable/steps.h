@@ -20,7 +20,7 @@ using models::Integers;
 class Steps;
 class Term;
 
-// function(operands...), with a name as for ScriptBody::add().
+// Writes the call function(operands...), with a name as for ScriptBody::add().
 Term combined(const char* function, const std::vector<Term>& operands);
 
 // A tensor of a program, or a number that becomes one. The operands of an operator are both whole
@@ -34,7 +34,7 @@ class Term {
   Steps& steps() const { return *steps_; }
   const std::string& variable() const { return *variable_; }
 
-  // function(this, more...)
+  // Writes the call function(*this, more...), and returns its result.
   Term then(const char* function, std::vector<models::ScriptArgument> more = {}) const;
   friend Term combined(const char* function, const std::vector<Term>& operands);
 
@@ -42,22 +42,22 @@ class Term {
   Term size(std::int64_t dimension) const;
   Term part(std::int64_t dimension, const Term& first, const Term& count) const;
   Term at(std::int64_t dimension, const Term& places) const;
-  // Only the first of the new sizes may depend on the image.
+  // Reshapes the tensor. Only the first of the new sizes may depend on the image.
   Term shaped(Integers sizes) const { return then("reshape", {std::move(sizes)}); }
-  // Of [n, channels, height, width].
+  // Swaps the height and the width of [n, channels, height, width].
   Term transposed() const { return then("transpose.int", {2, 3}); }
   Term clamped(double least, double most) const { return then("clamp", {least, most}); }
-  // Both keep that dimension.
+  // sum() and mean() keep the dimension `along`, with the size 1.
   Term sum(std::int64_t along) const { return then("sum.dim_IntList", {Integers{along}, true}); }
   Term mean(std::int64_t along) const { return then("mean.dim", {Integers{along}, true}); }
-  // The k-th smallest of all its numbers, counted from 1.
+  // Returns the k-th smallest of all numbers in the tensor, counted from 1.
   Term smallest(const Term& k) const;
 
   friend Term operator+(const Term& a, const Term& b) { return combined("add.Tensor", {a, b}); }
   friend Term operator-(const Term& a, const Term& b) { return combined("sub.Tensor", {a, b}); }
   friend Term operator*(const Term& a, const Term& b) { return combined("mul.Tensor", {a, b}); }
   friend Term operator/(const Term& a, const Term& b) { return combined("div.Tensor", {a, b}); }
-  // These two are for whole numbers that are not negative.
+  // quotient() and % are only for whole numbers that are not negative.
   friend Term quotient(const Term& a, const Term& b) { return combined("floor_divide", {a, b}); }
   friend Term operator%(const Term& a, const Term& b) { return a - quotient(a, b) * b; }
   friend Term operator<(const Term& a, const Term& b) { return combined("lt.Tensor", {a, b}); }
@@ -79,7 +79,7 @@ class Term {
   std::shared_ptr<const std::string> variable_;
 };
 
-// Both must outlive their terms.
+// Writes constants, loops and networks into a program. It and `body` must outlive its terms.
 class Steps {
  public:
   explicit Steps(models::ProgramBody& body) : body_(body) {}
@@ -89,15 +89,15 @@ class Steps {
   Term constant(const at::Tensor& numbers);
   Term constant(const std::vector<float>& numbers, const Integers& sizes);
   Term tensor_of(const Term& term);
-  // 0, 1, ... below `count`, which is at most kLongestEdge if it is a tensor.
+  // Returns the tensor 0, 1, ..., `count` - 1. If `count` is a tensor, it is at most kLongestEdge.
   Term range(const Term& count);
-  // [count, width]: row(i) gives [1, width], and is computed for one i at a time.
+  // Writes a loop that stacks row(i), [1, width], for each i below `count` into [count, width].
   Term rows(const Term& count, std::int64_t width, const std::function<Term(const Term&)>& row);
-  // The whole number `value`; the program fails with that message unless `holds`.
+  // Returns the whole number `value`, and makes the program fail with `message` unless `holds`.
   Term checked(const Term& value, const Term& holds, const std::string& message);
 
-  // What a network makes of normalised inputs of that edge: the input of its head, its output, or
-  // its maps.
+  // These write the layers of `model` for normalised inputs `x` of that edge. They return the input
+  // of its head, its logits, and its maps at `depths`.
   Term features(const models::Model& model, const Term& x, std::int64_t edge);
   Term logits(const models::Model& model, const Term& x, std::int64_t edge);
   std::vector<Term> maps(const models::Model& model, const Term& x, std::int64_t edge,
@@ -106,7 +106,7 @@ class Steps {
  private:
   class OfNetwork;
   std::string new_constant(const at::Tensor& numbers);
-  // The same, but once for each tensor.
+  // Returns the variable of a constant with `numbers`, which is added only once for each tensor.
   std::string weight(const at::Tensor& numbers);
 
   models::ProgramBody& body_;
@@ -115,12 +115,12 @@ class Steps {
 };
 
 Term joined(const std::vector<Term>& parts, std::int64_t dimension);
-// `x` is [n, channels, height, width], and each matrix is [length before, length after].
+// Multiplies each row and column of `x`, [n, channels, height, width], by a matrix [before, after].
 Term separable(const Term& x, const Term& along_rows, const Term& along_columns);
-// Clockwise. `reversal` is the matrix that mirrors a row.
+// Rotates `square` clockwise by quarter turns. `reversal` is the matrix that mirrors a row.
 Term turned(Term square, std::size_t quarters, const Term& reversal);
 
-// For [rows, features], and for [n, features, height, width].
+// These apply `layer` to [rows, features], and to each pixel of [n, features, height, width].
 Term applied_to_rows(const LinearHead& layer, const Term& rows);
 Term applied_to_maps(const LinearHead& layer, const Term& maps);
 

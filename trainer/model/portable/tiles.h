@@ -10,19 +10,19 @@ namespace frag::trainer::portable {
 
 struct Tiles {
   Term count;
-  // One of them, as the network of its scale takes it.
+  // Writes the steps that cut out tile `number` and convert it to the input of its network.
   std::function<Planes(const Term& number)> at;
 };
 
-// From a tile of that extent to the input of `card`, which must outlive the result. `scale` is null
-// for a network of fragments.
+// Returns the conversion of a tile to the size, channels and bits that the network of `card` takes.
+// `card` must outlive the result. `scale` is null for a network of fragments.
 Resizing to_input(const ModelCard& card, const ViewScale* scale, const Extent& tile);
 
-// `card` is that of the network that sees them.
+// These return an image's views or fragments, as inputs for the network that has `card`.
 Tiles views_of(const Planes& image, const ViewScale& scale, const ModelCard& card);
 Tiles fragments_of(const Planes& image, const Recipe& recipe, const ModelCard& card);
 
-// All views of a square whose edge is known, as one batch. OpenCV can run these steps.
+// Returns all views of a square of a known edge as one batch, by steps that OpenCV can run.
 Planes views_of_square(const Planes& image, std::int64_t edge, const ViewScale& scale,
                        const ModelCard& card);
 

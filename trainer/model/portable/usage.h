@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the receiver of a portable graph is told, as sentences. Pure functions.
+// The instructions for the user of a portable graph, as sentences. Pure functions.
 #pragma once
 
 #include <string>
@@ -11,14 +11,15 @@
 
 namespace frag::trainer::portable {
 
-// How to prepare images, and which mistakes the graph cannot notice. Every text begins with these.
+// Returns the sentences on how to prepare images, and on the mistakes that the graph cannot notice.
+// Every text about a graph begins with these.
 std::vector<std::string> duties_of(const PortableInput& input, const ModelCard& card,
                                    const Recipe& recipe);
 
-// Its input and its outputs, and how it differs from the model that was tested.
+// Returns the sentences on the graph's input and outputs, after caveat_of() if there is one.
 std::vector<std::string> usage_of(const PortableInput& input, const ModelCard& card);
 
-// Empty unless the graph lacks a part of the model. The usage includes it.
+// Returns a warning if the graph is a map of tiles that lacks a part of the model; otherwise empty.
 std::string caveat_of(const PortableInput& input, const ModelCard& card);
 
 }  // namespace frag::trainer::portable
