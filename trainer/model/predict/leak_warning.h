@@ -11,9 +11,9 @@
 
 namespace frag::trainer {
 
-// Erases from `sources`, which are those of the split `tested`, all that the model has trained on,
-// or for the split test has validated on, and tells their number. It erases none from the split
-// train, nor all of any other but test: who names those wants them. Errc::usage if none remains.
+// Erases from `sources`, those of the split `tested`, all that the model was trained on (for "test"
+// also validated on), and logs their number. It erases none from "train". If none would remain, it
+// throws Errc::usage for "test", and keeps all of another split, since the user asked for them.
 void leave_out_seen(std::vector<std::uint32_t>& sources, const Catalog& catalog,
                     const ModelCard& card, const std::string& tested);
 
@@ -21,13 +21,13 @@ struct LeakTexts {
   std::vector<std::string> notes{}, warnings{};
 };
 
-// Warns, also in the verdict, of leaks between the split `tested` and groups that the model has
-// seen, or may have. If `place` is no dataset folder that can be audited in seconds, it gives a
-// note instead.
+// Audits the dataset for leaks between the split `tested` and groups that the model has or may have
+// seen. Returns a warning, and adds one to `verdict`, if it finds any. Returns a note instead if
+// `place` is no dataset folder that can be audited in seconds.
 LeakTexts warn_of_leaks(const std::string& place, const Catalog& catalog, const ModelCard& card,
                         const std::string& tested, Verdict& verdict);
 
-// Empty unless the catalogue lacks all images that the model has seen, so no copy can be found.
+// Returns a note that copies cannot be found if the catalogue has none of the model's seen images.
 std::vector<std::string> notes_on_missing_originals(const Catalog& catalog, const ModelCard& card);
 
 }  // namespace frag::trainer

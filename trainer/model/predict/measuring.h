@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tries any classifier on a split of a dataset. It prepares images as `predict` does.
+// Evaluates a classifier on a split of a dataset, with images prepared as `predict` does.
 #pragma once
 
 #include <functional>
@@ -15,12 +15,12 @@ namespace frag::trainer {
 
 struct EvaluationRequest {
   std::string split = "test";
-  std::optional<std::uint64_t> count = {};  // default: as many as there are, at most 3000
+  std::optional<std::uint64_t> count = {};  // fragments; default: all, but at most 3000
   std::uint64_t seed = kEvaluationSeed;     // for the sample and for the intervals' resampling
-  // by_class, or none: classes as frequent as in the split.
+  // by_class samples all classes equally; none keeps their frequencies in the split.
   Balance balance = Balance::by_class;
   int views = 1;        // of each fragment, as in Network::probabilities
-  bool as_cut = false;  // the dataset keeps its own preparation
+  bool as_cut = false;  // use the dataset's fragments, even if training cut them otherwise
   std::optional<Precision> precision = {};
   double target_accuracy = kUsualTargetAccuracy;  // as in Trial
 };
@@ -28,12 +28,12 @@ struct EvaluationRequest {
 struct Measurement : Evaluation {
   // The items of the trial as the network saw them, if they are fragments.
   std::optional<FragmentSet> fragments;
-  // An item of the trial, for pages. It needs the Access.
+  // Reads the image of an item of the trial, for reports. The Access must still exist.
   std::function<Image(std::size_t item)> image_of;
 };
 
-// Packs the network. The items are a sample of fragments or, if the classifier has views, all
-// images or groups of the split. Classes are matched by name. Errc::bad_input for a class that the
+// Packs the classifier and evaluates it on a sample of fragments or, if it has views, on all images
+// or groups of the split. Classes are matched by name. Errc::bad_input for a class that the
 // classifier lacks, for a damaged image, and for views on tars or on classes within images.
 Measurement measure(Classifier& classifier, Access& access, const EvaluationRequest& request);
 

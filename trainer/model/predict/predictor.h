@@ -20,45 +20,45 @@
 
 namespace frag::trainer {
 
-// What the classifier made of the views of one or several images.
+// A classifier's outputs for the views or fragments of one image, or of a group's images.
 struct Viewed {
-  std::vector<ViewOutputs>
-      scales;  // if their logits are pooled; a shortcut leaves later ones empty
+  // Empty for a network of fragments. A shortcut leaves all but the first scale empty.
+  std::vector<ViewOutputs> scales;
   std::vector<float> probabilities;  // [views of the shown scale, classes]
-  std::vector<double> unfamiliar;    // per view of the first scale, if each has its own
-  std::vector<float> moments;        // of the first of these views, as in FragmentSet
+  std::vector<double> unfamiliar;    // a distance per view of the first scale, or empty
+  std::vector<float> moments;        // of the image's first view, as in FragmentSet
   std::vector<PictureRemark> remarks;
   std::vector<double> feature_sums;  // over the views: [scales, features]
 
   void append(const Viewed& more);
 };
 
-// Its lists of numbers, as blobs whose names begin with `stem`.
+// Stores all of `viewed` but its remarks in `into`, as blobs whose names begin with `stem`.
 void put_viewed(const Viewed& viewed, const std::string& stem, ComputedPart& into);
 Viewed viewed_in(const ComputedPart& part, const std::string& stem, const ModelCard& card);
 
 class Predictor {
  public:
-  // Gets the number of views since its last call; an exception from it stops the work.
+  // A progress callback. It gets the number of views since its last call; an exception stops work.
   using Done = std::function<void(std::uint64_t views)>;
 
-  // `classifier` must outlive it. `symmetries` are the `views` of Network::probabilities().
+  // `classifier` must outlive it. It averages over `symmetries` as Network::probabilities() does.
   explicit Predictor(Classifier& classifier, int symmetries = 1,
                      const std::optional<FeatureHome>& home = {});
 
   Viewed view(const Picture& picture, const Done& done);
-  // As view() for several, side by side if it has views. Each result holds its own error.
+  // Runs the classifier on each image, in parallel if it has views. Each future holds its error.
   std::vector<std::future<Viewed>> view(std::span<const Picture> pictures,
                                         const std::function<Done(const Picture&)>& done_of);
 
-  // Its `mean` is the probability of each class. Its fragments are the views of the shown scale,
-  // or the whole image if a shortcut has left them out.
+  // Pools `viewed` into a prediction, whose `mean` is the probability of each class. Its fragments
+  // are the views of the shown scale, or the whole image if a shortcut has skipped them.
   PicturePrediction predict(const std::string& name, const Viewed& viewed) const;
 
-  // The mean over the fragments, or over the views of each scale of the encoder.
+  // Returns the mean features over the fragments, or over the views of each scale of the encoder.
   std::vector<float> features(const Viewed& viewed) const;
 
-  // The same class for the image, with a result for every tile of the shown scale.
+  // An image's prediction, with a result for every tile of the scale that maps show.
   struct Map {
     Picture picture;
     PicturePrediction prediction;
@@ -66,7 +66,7 @@ class Predictor {
     bool is_coarse = false;        // each tile gets one value of evidence, from its probability
   };
 
-  // For the tiles of the first angle: the attention, or else what speaks for the image's class.
+  // Returns heatmaps for the first angle's tiles: the attention, or else evidence for the class.
   ActivationMaps evidence(const Map& map);
 
   void finish() { keeper_.finish(); }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The networks of a classifier, which turn each view or fragment into a row of numbers: its
-// features, its probabilities, or both. That is the work that a grid takes of their predictions.
+// Runs a classifier's networks, which turn each view or fragment into a row of numbers: its
+// features, its probabilities, or both. This is the part of a prediction that a grid can compute.
 #pragma once
 
 #include <span>
@@ -12,10 +12,10 @@
 
 namespace frag::trainer {
 
-// An ordinary network has the one scale 0.
+// Returns the edge, channels and bits of a view at `scale`, which is 0 for a network of fragments.
 InputShape input_at(const Classifier& classifier, std::size_t scale);
 
-// What an ordinary network is asked for. Views always give their features alone.
+// What the rows of a network of fragments must hold. With views, rows hold only features.
 struct RowsWanted {
   int symmetries = 1;  // the `views` of Network::probabilities()
   bool features = false;
@@ -27,14 +27,14 @@ class ViewRows final : public ParcelModel {
   ViewRows(Classifier& classifier, RowsWanted wanted, Precision precision = Precision::full);
 
   std::size_t width(std::size_t scale) const { return feature_width(scale) + probability_width_; }
-  // [views, width()] row by row.
+  // Runs the network of `scale` on `set`, and returns [views, width()] row by row.
   std::vector<float> rows_of(const FragmentSet& set, std::size_t scale) const;
-  // Empty if the rows have none.
+  // Extracts the features from `rows`; empty if the rows hold only probabilities.
   std::vector<float> features_in(std::span<const float> rows, std::size_t scale) const;
   std::vector<float> probabilities_in(std::span<const float> rows, std::size_t scale) const;
-  // Of one core for a view of each scale, as estimated.
+  // Estimates, for each scale, the seconds that one core needs for one view.
   std::vector<double> seconds() const;
-  // For a worker to compute rows_of(), as the blob "rows".
+  // Returns the parcel with which a worker computes rows_of(), as the blob "rows".
   Parcel parcel_of(const FragmentSet& set, std::size_t scale) const;
 
   std::string weights() const override { return classifier_.weights(); }

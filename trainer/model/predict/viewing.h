@@ -14,20 +14,20 @@
 namespace frag::trainer {
 
 struct ViewingWanted {
-  bool maps = false;         // it also answers for every tile of the shown scale
-  bool features = false;     // its rows must then have them
-  bool passes_over = false;  // even tiles of a large image
-  // Above 0: it maps the image in tiles of this edge, and takes each for a whole image.
+  bool maps = false;         // also classify every tile of the scale that maps show
+  bool features = false;     // also sum the features, which the ViewRows must then give
+  bool passes_over = false;  // skip uniform tiles of a large image
+  // If above 0, the image is mapped in tiles of this edge, each classified as a whole image.
   std::int64_t tile = 0;
   std::span<const double> seconds{};  // as ViewRows::seconds(), if seconds_of() is to be called
-  // Of an image with more fragments than these, it takes only as many as its class needs.
+  // An image with more fragments than this is sampled, only until its class is certain.
   std::size_t all_up_to = SIZE_MAX;
 };
 
-// With views, side_by_side() may compute several images.
+// Classifies one image in parts. If the model has views, side_by_side() may compute several images.
 class Viewing final : public ImageParts {
  public:
-  // The first two must outlive it. Errc::bad_input if the image's region has no tile.
+  // `predictor` and `rows` must outlive it. Errc::bad_input if the image's region has no tile.
   Viewing(Predictor& predictor, const ViewRows& rows, const Picture& picture, ViewingWanted wanted);
 
   std::size_t size() const override { return parts_.size(); }
@@ -41,13 +41,13 @@ class Viewing final : public ImageParts {
   void take(std::size_t part, const ComputedPart& result) override;
   double passed_over() const override { return passed_views_ / taken_views_; }
 
-  // After the last part.
+  // These return the results. Call them after the last part has been taken.
   Viewed viewed() const;
   Predictor::Map map() const;
 
  private:
-  // An image or its fragments get a class; the map of an image may need more views than that; or
-  // each tile has the views of an image.
+  // What a part's views are for: the class of the image or its fragments; a map that needs more
+  // views than the class; or tiles that are each classified as a whole image.
   enum class Role : std::uint8_t { of_class, of_map, of_tiles };
   struct Part {
     Role role;
@@ -71,18 +71,18 @@ class Viewing final : public ImageParts {
   const ViewingWanted wanted_;
   Picture picture_;
   const bool is_large_;
-  bool samples_ = false;         // its parts are ever larger samples of the fragments
-  bool is_decided_ = false;      // by those so far
+  bool samples_ = false;         // the parts are ever larger samples of the fragments
+  bool is_decided_ = false;      // the samples so far suffice for the class
   std::vector<Picture> scaled_;  // by scale; with `tile`, of one tile, and with its views alone
   std::vector<Part> parts_;
   LevelCounter levels_;
-  Viewed viewed_, mapped_;          // the second only if the class needs fewer tiles than the map
+  Viewed viewed_, mapped_;          // `mapped_` only if the map needs more tiles than the class
   std::vector<Viewed> open_tiles_;  // whose last scale is still to come
   double taken_views_ = 0, passed_views_ = 0;
 };
 
-// The `tile` of an image for which the user has named none: that of a model which has learned from
-// tiles, if both pixel sizes are known and the image holds several. Else 0.
+// Returns the default for ViewingWanted::tile: the training tiles' edge in this image's pixels, if
+// the model learned from tiles, both pixel sizes are known and the image holds several. Else 0.
 std::int64_t usual_tile(const ModelCard& card, const Picture& picture);
 
 }  // namespace frag::trainer
