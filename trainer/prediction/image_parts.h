@@ -13,10 +13,10 @@
 
 namespace frag::trainer {
 
-// It changes with the numbers of parts, or the form of their results.
+// Part of the keys of kept work. Raise it if parts are numbered anew, or their results change form.
 inline constexpr int kVersionOfParts = 1;
 
-// Of one core, for inference.
+// Estimates the seconds that one core needs for that many multiply-adds of inference.
 inline double seconds_of_operations(double multiply_adds) {
   constexpr double kPerSecond = 40e9;
   return multiply_adds / kPerSecond;
@@ -30,32 +30,33 @@ class ImageParts {
   ImageParts& operator=(const ImageParts&) = delete;
 
   virtual std::size_t size() const = 0;
-  // What its result is kept under.
+  // Returns the name under which the part's result is stored in KeptWork.
   virtual std::string name_of(std::size_t part) const { return std::to_string(part); }
-  // Of one core, as estimated for a part without even regions.
+  // Estimates the seconds that one core needs for the part, if no even region is skipped.
   virtual double seconds_of(std::size_t part) const = 0;
   // Whether each thread should take parts of its own, instead of helping with one.
   virtual bool go_side_by_side() const { return false; }
-  // With `parcel`, the model's work goes there instead, and its answer must be appended.
+  // Computes the part. With a `parcel`, the model's work is put there for a worker instead, whose
+  // answer the caller must append to the result.
   virtual ComputedPart compute(std::size_t part, Parcel* parcel) const = 0;
 
-  // False if the parts that were taken make this one needless.
+  // False if the results taken so far make this part needless.
   virtual bool needs(std::size_t /*part*/) const { return true; }
-  // Whether its result can do that to others. Such parts come first.
+  // Whether this part's result can make later parts needless. Such parts come first.
   virtual bool decides(std::size_t /*part*/) const { return false; }
-  // For each needed part, in ascending order.
+  // Adds a part's result to that of the image. Call it for each needed part, in ascending order.
   virtual void take(std::size_t part, const ComputedPart& result) = 0;
-  // The share of the work so far that was passed over as even.
+  // Returns the share of the work so far that was skipped as uniform.
   virtual double passed_over() const = 0;
 };
 
 // Calls work(i) for each i below `count`: in turn, or `at_once` by side_by_side().
 void call_each(std::size_t count, bool at_once, const std::function<void(std::size_t)>& work);
-// Lets it take the result of each part that it needs. `result_of` may be called on any thread.
+// Passes result_of(part) to take() for each needed part, in order. `result_of` runs on any thread.
 void take_parts(ImageParts& parts, const std::function<ComputedPart(std::size_t)>& result_of);
 
-// A packed model as the two sides of a grid use it. Orders and answers may come from strangers, so
-// Errc::bad_input says that one does not fit.
+// A packed model as the owner and the workers of a grid use it. Orders and answers are untrusted; a
+// malformed one causes Errc::bad_input.
 class ParcelModel {
  public:
   ParcelModel() = default;
@@ -64,15 +65,15 @@ class ParcelModel {
   ParcelModel& operator=(const ParcelModel&) = delete;
 
   virtual std::string weights() const = 0;
-  // As in a JobSpec. Null if pip workers cannot run it.
+  // Returns the network as a list of calls for JobSpec::calls; null if pip workers cannot run it.
   virtual Json calls() = 0;
-  // Whether side_by_side() may call answer(), and compute() of its parts.
+  // Whether answer(), and compute() of the model's parts, may run in parallel in side_by_side().
   virtual bool is_shared() const = 0;
 
   virtual ComputedPart answer(const Json& order, const Image& pixels) = 0;
-  // After this, take() can trust the sizes in the answer.
+  // Throws Errc::bad_input unless `answer` fits `order`, so that take() can trust its sizes.
   virtual void require_whole(const Json& order, const ComputedPart& answer) const = 0;
-  // Computes a little of it again, at a place that `choice` picks. Empty if that agrees.
+  // Recomputes a sample of `answer` that `choice` picks. Returns the mismatch in words, or "".
   virtual std::string fault_of(const Json& order, const Image& pixels, const ComputedPart& answer,
                                std::uint64_t choice) = 0;
 };

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a prediction keeps of its work: the results of parts, and then the outcome of each image.
-// The key of each has all that decides it, so nothing stale is ever found. Thread-safe.
+// Stores a prediction's work so that it can resume: the results of parts, then the outcome of each
+// image. Each key covers all that decides its value, so nothing stale is ever found. Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -14,19 +14,19 @@
 
 namespace frag::trainer {
 
-// The same for equal places, however they are spelt.
+// Returns a key for a set of paths, which does not depend on their order or spelling.
 std::string key_of_places(const std::vector<std::string>& places);
 
-// Beside an output that is an ordinary file or folder: one that has work on these `places` already,
-// or else the first. Empty if there is none. Predictions of other places may share a folder of
-// maps.
+// Returns the ".partial" folder for kept work, next to an output table or within an output folder:
+// one that has work on `places` already, or else the first output's. Empty if no output is an
+// ordinary file or folder. Predictions of other places may share a folder of maps.
 std::filesystem::path folder_to_resume(const PredictOptions& options,
                                        const std::vector<std::string>& places = {});
 
 class KeptWork {
  public:
-  // `model` says which it is, and how it computes. Without a folder to resume, the results last as
-  // long as this object.
+  // `model` identifies the weights and how they compute. If folder_to_resume() is empty, the
+  // results last only as long as this object.
   KeptWork(const Json& model, const PredictOptions& options,
            const std::vector<std::string>& places);
 
@@ -36,7 +36,7 @@ class KeptWork {
   struct File {
     std::string key, marks;
   };
-  // By its content, and by that of its file of a region.
+  // Returns a key for the contents of an image's files and `region`, and their withdrawal marks.
   File identify(const PictureOrigin& origin, const std::filesystem::path& region);
 
   std::string key_of(const Picture& picture, const std::string& part) const;
@@ -45,7 +45,7 @@ class KeptWork {
 
   bool has_outcome(const std::string& file_key, const std::string& name) const;
   std::optional<ImageOutcome> outcome(const std::string& file_key, const std::string& name) const;
-  // Its parts stay: the outcome has names and paths as they were typed, and they do not.
+  // Stores an image's outcome. Its parts stay too, since they do not depend on how paths are typed.
   void keep(const Picture& picture, const ImageOutcome& outcome);
 
  private:

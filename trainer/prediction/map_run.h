@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A prediction of maps, wherever they come from: it measures their areas and objects, and writes
-// the tables and files.
+// Measures the areas and objects of a model's maps or of given masks, and writes tables and files.
 #pragma once
 
 #include <functional>
@@ -17,14 +16,14 @@ namespace frag::trainer {
 
 class MapRun : public PredictRun {
  protected:
-  // All must outlive it. `name` is the model's, and `labels` is the rule of its training.
+  // The arguments must outlive it. `name` is the model's, and `labels` is the rule of its training.
   MapRun(const std::string& name, const ModelCard& card, const LabelRule& labels,
          const PredictInput& input, const PredictOptions& options);
 
   // How one image gets its map.
   struct Mapping {
     std::shared_ptr<ImageParts> parts;
-    // Called once, after the last part and on any thread. It sets the remarks on the image.
+    // Returns the map and sets the image's remarks. Called once after the last part, on any thread.
     std::function<PixelMap(std::vector<PictureRemark>& remarks)> finish;
   };
 
@@ -36,7 +35,7 @@ class MapRun : public PredictRun {
   struct Analysed;
 
   virtual Mapping map(const Picture& picture, bool with_probabilities) = 0;
-  // After the last image: tells how far the maps can be trusted.
+  // Called after the last image, to log how far the maps can be trusted.
   virtual void remark_on_model() {}
 
   std::string begin() final;

@@ -10,7 +10,7 @@
 
 namespace frag::trainer {
 
-// As frag::measure_masks(), for a program without LibTorch.
+// Measures the given masks as frag::measure_masks() does, for a program without LibTorch.
 Predictions measure_given_masks(const std::vector<std::string>& places, const std::string& masks,
                                 const PredictOptions& options);
 

@@ -15,16 +15,16 @@ namespace frag::trainer {
 
 struct ImageOutcome {
   Prediction prediction{};
-  std::string line{};  // of the table
-  Json row{};          // of the JSON
+  std::string line{};  // the image's line of the CSV table
+  Json row{};          // the image's entry in the JSON output
   std::vector<PictureRemark> remarks{};
   PictureFiles::Written files{};
-  ComputedPart more{};  // blobs that its kind of model adds up
+  ComputedPart more{};  // further blobs, which the kind of model sums over the images
 };
 
-// Without the maps in memory.
+// Serialises an outcome for KeptWork, without its prediction's maps in memory.
 std::string write_outcome(const ImageOutcome& outcome);
-// Of its files, only the stem comes back. Absent if one of them is gone or was written again.
+// Parses write_outcome(); of `files`, only the stem. Absent if an output is gone or has changed.
 std::optional<ImageOutcome> read_outcome(std::string bytes);
 
 }  // namespace frag::trainer

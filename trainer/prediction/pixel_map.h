@@ -21,21 +21,21 @@ struct PixelMap {
   std::optional<double> unfamiliar{};        // above 1, the image is unlike the training images
   std::optional<LabelImage> depths{};        // from a network of objects
   std::optional<ObjectMap> objects{};        // once they are separated
-  // Only if they are wanted.
+  // The next two are empty unless they were asked for.
   std::vector<float> probabilities{};  // [pixels row by row, classes]
   std::vector<float> mean_features{};
-  std::vector<ObjectMap> covered{};  // of given outlines, as draw_objects() has them
+  std::vector<ObjectMap> covered{};  // the whole shapes of given outlines that others overlap
 };
 
-// `region` is 0 or kUnlabelled.
+// Sets `classes` to kUnlabelled outside `region`, which is 0 inside and kUnlabelled outside.
 void unlabel_outside(const Image& region, Image& classes);
 
 // Whether each class has one number or colour in the masks that `labels` describes.
 bool has_values_of_masks(const ModelCard& card, const LabelRule& labels);
-// With those numbers or colours if there are any. Otherwise it counts the classes from 0.
+// Returns each class's value and colour in label images: as in the masks if possible, else from 0.
 std::vector<PaletteEntry> palette_of(const ModelCard& card, const LabelRule& labels);
 
-// Fragments are not classified, but a dataset's small ones would cost a slide time and memory.
+// Resets the tiling in a card of pixels: a dataset's small tiles cost a slide time and memory.
 void forget_tiles(ModelCard& card);
 
 }  // namespace frag::trainer

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The progress of a prediction, which also moves within an image, and the time that it announces.
+// Reports the progress of a prediction, also within an image, and its expected time.
 #pragma once
 
 #include <mutex>
@@ -15,14 +15,14 @@ namespace frag::trainer {
 
 class PredictProgress {
  public:
-  // The options must outlive it. `to_shorten` as in WayOfPredicting.
+  // `options` must outlive it. `to_shorten` is the model's own advice on speeding up a long run.
   PredictProgress(const std::string& phase, std::size_t files, const PredictOptions& options,
                   std::string to_shorten);
 
-  // Before it computes images that take these seconds of one core. It takes the files after them to
-  // be alike, and speaks whenever that makes the run far longer than it has said.
+  // Call it before computing `pictures`, which take `seconds` on one core. Extrapolates to the
+  // remaining files, and logs the time if it is long, and far longer than was last announced.
   void announce(std::span<const Picture> pictures, double seconds, std::int64_t cores);
-  // That share of the image was added. Any thread.
+  // Reports that a further `share` of the image is done. Thread-safe.
   void advance(const Picture& picture, double share);
   void end_file();
 

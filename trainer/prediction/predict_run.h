@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // One prediction by any kind of model: it opens the images, has their parts computed, writes the
-// table, and tells what was left out. Make one on the stack for each call.
+// table, and logs what was left out. Make one on the stack for each call.
 #pragma once
 
 #include <functional>
@@ -28,10 +28,9 @@ namespace frag::trainer {
 // A model's work on one image.
 struct ImageWork {
   std::shared_ptr<ImageParts> parts;
-  // After the last part, in the order of the images and on the run's own thread. It writes the
-  // files.
+  // Writes the image's files. Called after the last part, in image order, on the run's own thread.
   std::function<ImageOutcome()> conclude;
-  // If it is set, it is called before `conclude`, on any thread and beside those of other images.
+  // Optional work before `conclude`. Called on any thread, in parallel with that of other images.
   std::function<void()> analyse{};
 };
 
@@ -39,10 +38,10 @@ struct ImageWork {
 struct Computing {
   ParcelModel* model;  // null for given masks
   Precision precision;
-  Json options = Json::object();  // that a worker needs to make the same ParcelModel
+  Json options = Json::object();  // what a worker needs to make the same ParcelModel
 };
 
-// As in the JSON of every command of a model.
+// Returns a list of {"image", "reason"}, as the JSON output of every command of a model has it.
 Json json_of_skipped(const std::vector<SkippedImage>& images);
 
 class PredictRun {
@@ -54,7 +53,7 @@ class PredictRun {
   Predictions run();
 
  protected:
-  // The first three must outlive it. Errc::usage for an invalid option.
+  // `card`, `input` and `options` must outlive it. Errc::usage for an invalid option.
   PredictRun(const ModelCard& card, const PredictInput& input, const PredictOptions& options,
              WayOfPredicting way);
 
@@ -65,17 +64,18 @@ class PredictRun {
 
   // Null unless maps or outlines are to be written.
   PictureFiles* files() { return files_ ? &*files_ : nullptr; }
-  // So far. The kind of model fills in the summary.
+  // The predictions so far. The subclass fills in the summary.
   Predictions& result() { return result_; }
 
   bool wants_map() const { return options_.map || options_.probability_map; }
   bool wants_thumbnail() const { return result_.images.size() < options_.thumbnails; }
 
-  // Sets `unfamiliar_batch`. `answers` are "classes" or "shares", of each `unit`.
+  // Logs which images are out of distribution, and sets `unfamiliar_batch`. `answers` and `unit`
+  // are words for the message, such as "classes" and "image".
   void warn_of_unfamiliar(const std::string& answers, const std::string& unit);
   void add_row(ImageOutcome outcome);
 
-  // As in MeasuredResult.
+  // Returns the factor by which the model shrinks an image, for MeasuredResult::shrink.
   virtual std::int64_t shrink() const { return 1; }
   virtual Separated separated() const { return {}; }
 
@@ -83,19 +83,19 @@ class PredictRun {
   virtual Computing computing() = 0;
   // Called once the images are open. Returns the header of the table.
   virtual std::string begin() = 0;
-  // If this or the work throws Errc::bad_input, the image is left out.
+  // Plans the work on an image. If this or the work throws Errc::bad_input, the image is left out.
   virtual ImageWork work_on(const Picture& picture) = 0;
-  // In the order of the images, for those of an earlier run too.
+  // Adds an image's outcome to the totals and the table. Called in order, also for resumed images.
   virtual void add(ImageOutcome outcome) = 0;
-  // Returns its further keys of the JSON.
+  // Called after the last image. Returns the subclass's further keys of the JSON output.
   virtual Json finish() = 0;
 
-  // For a grid, or for one share of the work: it only fills what is kept, for the loop that
-  // follows. Models leave that to ComputingAhead, and given masks have no parts.
+  // Computes parts on a grid, or one share of them, into the KeptWork for the loop that follows.
+  // Models delegate this to ComputingAhead; given masks have no parts.
   virtual void compute_ahead(const PredictReader& /*reader*/) {}
   friend class ComputingAhead;
 
-  // Absent if `step` succeeds, and else why its image is left out.
+  // Runs `step`. If it throws Errc::bad_input, returns that reason to leave its image out.
   static std::optional<Notice> attempt(const std::function<void()>& step);
 
   // Given masks may change between two runs, so their measurement begins again after a stop.
