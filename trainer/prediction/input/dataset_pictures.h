@@ -10,12 +10,12 @@
 
 namespace frag::trainer {
 
-// As open_pictures() for a dataset; `place` names it in messages.
+// Opens the sources of a dataset as images to classify; `place` names the dataset in messages.
 std::unique_ptr<PictureSource> open_dataset_pictures(std::shared_ptr<const SourceStore> store,
                                                      const std::string& place,
                                                      const PictureRules& rules);
 
-// Whether it would remove one of these differences of a sample of the dataset.
+// Whether cutting the dataset's sources again as in training would remove one of `differences`.
 bool is_cut_again(const Catalog& catalog, const InputFacts& trained, const InputFacts& given,
                   const std::vector<Difference>& differences);
 

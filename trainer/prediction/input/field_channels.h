@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Notices that a folder has a file for each channel of a field, by the marks that `frag cut` knows.
-// `images` are its sorted names. Pure functions.
+// Detects folders that have a file for each channel of a field, by the marks in names that `frag
+// cut` knows. `images` are the folder's sorted names. Pure functions.
 #pragma once
 
 #include <functional>
@@ -10,11 +10,11 @@
 
 namespace frag::trainer {
 
-// For a model that takes one file: throws the question which channel that is, as Errc::bad_input.
+// If the files are channels of fields, throws Errc::bad_input that asks which one the model takes.
 void require_whole_fields(const std::vector<std::string>& images);
 
-// The marks of the channels, if only one of them has masks. That one comes first. If several have,
-// it throws a question too.
+// If the files are channels of fields, returns the channels' marks, the one with masks first. Empty
+// if none has masks. If several have, throws Errc::bad_input that asks whose masks count.
 std::vector<std::string> channels_of_masked_fields(
     const std::vector<std::string>& images,
     const std::function<bool(const std::string&)>& has_mask);

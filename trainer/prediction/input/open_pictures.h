@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Finds the images to classify in what a user names.
+// Finds the images to classify in the files, folders, datasets or arrays that a user gives.
 #pragma once
 
 #include <memory>
@@ -15,18 +15,17 @@ namespace frag::trainer {
 inline constexpr const char* kOfMask =
     "it is the mask of another image; to classify it, give its path";
 
-// These two are no reason for a warning.
+// Reasons for ignoring a file that are logged as notes, not as warnings.
 inline constexpr const char *kOfByProduct =
                                 "it is a preview of another image, or a program's output",
                             *kHasNoMask = "it has no mask";
 
-// `place` is an image file, a folder of image files, or a dataset folder. The sources of a dataset
+// Opens `place`: an image file, a folder of images, or a dataset folder. The sources of a dataset
 // keep their crop, level and channels, and are cut at those of its angles that `rules` names.
-// Throws Errc::not_found if `place` does not exist or has no image; Errc::usage for angles or a
-// split that `place` does not have.
+// Errc::not_found if `place` is missing or has no image; Errc::usage for a missing angle or split.
 std::unique_ptr<PictureSource> open_pictures(const std::string& place, const PictureRules& rules);
 
-// `images` must outlive the result, which throws Errc::bad_input for an invalid shape.
+// Wraps arrays, which must outlive the result. Reading an invalid shape throws Errc::bad_input.
 std::unique_ptr<PictureSource> pictures_in_memory(std::span<const NamedPixels> images,
                                                   const PictureRules& rules);
 

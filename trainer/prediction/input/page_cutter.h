@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Cuts a page of an image file as the training images of a network were cut, at their pixel size.
-//
-// Pure except for reading the file; any thread.
+// Thread-safe, and pure except for reading the file.
 #pragma once
 
 #include <cstdint>
@@ -12,12 +11,12 @@
 
 namespace frag::trainer {
 
-// The facts of one image with that pixel size in micrometres (0: unknown), cut by `recipe`.
+// Describes an image cut by `recipe`, for compare_input(). `pixel_size` is in µm; 0: unknown.
 InputFacts facts_of_image(const Recipe& recipe, double pixel_size);
 
-// `entry` gives the name, the box, and a pixel size for a page that states none. An image smaller
-// than a fragment becomes one as a whole. Throws Errc::bad_input with the reason if the page gives
-// no fragment.
+// Prepares a page as in training, and lays out its fragments. `entry` gives the name, the box, and
+// a pixel size for a page that states none. An image smaller than a fragment becomes one as a
+// whole. Throws Errc::bad_input with the reason if the page gives no fragment.
 Picture cut_page(const ImageFile& file, LabelledFile entry, std::uint32_t page, Recipe recipe,
                  const PictureRules& rules);
 

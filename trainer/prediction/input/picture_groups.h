@@ -14,13 +14,12 @@ namespace frag::trainer {
 
 class PictureGroups {
  public:
-  // `places` are those of open_pictures(); without any, images bring their groups. With
-  // `overrules`, the expression also replaces the groups of datasets.
+  // `places` are the paths given to open_pictures(); without any, images must bring their groups.
+  // `expression` finds a group in a name. With `overrules`, it also replaces a dataset's groups.
   PictureGroups(std::vector<std::string> places, const std::string& expression, bool overrules);
 
-  // The expression sees the name below the image's folder. If it finds nothing there, it sees one
-  // more folder at a time. Errc::bad_input if that does not help, Errc::usage without an
-  // expression.
+  // Returns the image's group. The expression is tried on the name below its place, then with one
+  // more parent folder at a time. Errc::bad_input if it never matches; Errc::usage if it is empty.
   std::string group_of(const Picture& picture) const;
 
  private:

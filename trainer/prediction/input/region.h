@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The region of an image that a prediction is limited to: a box, or the outlines in a file.
-// Thread-safe.
+// Limits a prediction to a region of each image: a box, outlines or a mask. Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -13,27 +12,27 @@
 
 namespace frag::trainer {
 
-// Whether files with this ending have outlines, and not pixels.
+// Whether the extension of `pattern` is that of a file of outlines, such as .geojson or .roi.
 bool names_outlines(const std::string& pattern);
 
-// The file that a pattern names for an image. At its start, {dir} is the folder of the image's
-// `file`, if it has one. Elsewhere it is that in its name.
+// Returns the file that `pattern` names for an image. A leading {dir} is the folder of the image's
+// `file`, if it has one; any other {dir} is the folder in its name.
 std::filesystem::path sidecar_of(const std::string& pattern, const std::string& image,
                                  const std::filesystem::path& file);
 Placement placement_on_page(const Picture& picture, const Footprint& place);
 
 class RegionRule {
  public:
-  // "X,Y,WIDTH,HEIGHT", a file, or a pattern for each image's file; empty: whole images.
-  // Errc::usage, or Errc::not_found for one file that does not exist.
+  // `text` is "X,Y,WIDTH,HEIGHT", a file, or a pattern for each image's file; empty: whole images.
+  // Errc::usage if it is malformed; Errc::not_found for a single file that does not exist.
   explicit RegionRule(std::string text);
 
-  // Empty for a box.
+  // Returns the file with that image's region; empty if the region is a box, or there is none.
   std::filesystem::path file_for(const PictureOrigin& origin) const;
   bool limits(const PictureOrigin& origin) const {
     return !text_.empty() || !origin.region.empty();
   }
-  // Gives the image its region. Errc::bad_input if that cannot be read, or has none of its pixels.
+  // Sets `picture.region`, if any. Errc::bad_input if it cannot be read, or misses the image.
   void apply(const PictureOrigin& origin, Picture& picture) const;
 
  private:
