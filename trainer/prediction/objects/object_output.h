@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a prediction of maps does about objects: it separates, measures and counts them, and writes
-// the table with a row for each. Only measure() may be called on other threads than the run's.
+// Separates, measures and counts the objects in a prediction's maps, and writes the table with a
+// row for each. Only measure() may be called on other threads than the run's.
 #pragma once
 
 #include <optional>
@@ -20,24 +20,24 @@ namespace frag::trainer {
 
 class ObjectOutput {
  public:
-  // The first two must outlive it. Errc::usage for an invalid option.
+  // `card` and `options` must outlive it. Errc::usage for an invalid option.
   ObjectOutput(const ModelCard& card, const PredictOptions& options, Separated separated);
 
   const Separated& separated() const { return separated_; }
 
-  // Gives the map its objects, unless it has them. The table is empty if no output needs it.
-  // `outcome` gets what add() will read, and the remarks.
+  // Separates the map's objects if that is wanted and not done, and returns their table; empty if
+  // no output needs it. `outcome` gets the remarks, and what add() will read.
   ObjectTable measure(const Picture& picture, PixelMap& map, ImageOutcome& outcome) const;
-  // In the order of the images, for those of an earlier run too. Sets the counts of the prediction.
+  // Totals an image's objects and sets its `counts`. Call it for all images in order, also resumed.
   void add(ImageOutcome& outcome);
   void finish();
 
-  // These add the counts of the separated classes, and if these are several, their shares of the
-  // objects. `counts` has all classes, or none if they are withheld.
+  // These append the counts of the separated classes to a CSV line or JSON row, and for several
+  // classes their shares of the objects. `counts` has all classes, or none if they are withheld.
   std::string header_with_counts(std::string line) const;
   std::string line_with_counts(std::string line, const std::vector<std::uint64_t>& counts) const;
   Json json_with_counts(Json row, const std::vector<std::uint64_t>& counts) const;
-  // As "; 1,204 objects of nucleus", for all images.
+  // Returns the end of the run's summary, as " of the area; 1,204 objects"; empty without counts.
   std::string summary() const;
 
  private:
@@ -53,16 +53,16 @@ class ObjectOutput {
   const ModelCard& card_;
   const PredictOptions& options_;
   const Separated separated_;
-  std::vector<std::size_t> counted_;  // the numbers of its classes
+  std::vector<std::size_t> counted_;  // the numbers of the classes that are separated
   std::vector<std::uint64_t> all_;
   std::optional<TableOutput> file_;
-  // Only all tables together tell the columns, so they wait in a temporary file.
+  // The columns depend on all images' tables, so these wait in a temporary file until finish().
   std::vector<TableOfImage> tables_;
   std::optional<TemporaryFolder> scratch_;
   std::optional<FileWriter> spool_;
 };
 
-// For a column that follows the released ones.
+// Appends `cell` to a CSV line, before its line break, so that released columns keep their places.
 std::string with_cell(std::string line, const std::string& cell);
 
 }  // namespace frag::trainer

@@ -19,43 +19,42 @@ struct ObjectTable {
   MapRegions shapes{};
   std::vector<std::string> channels{};
   std::vector<ObjectLevels> levels{};  // [objects, channels], over the pixels of the map
-  int bits = 0;                        // of these levels, as in LevelBlock
+  int bits = 0;                        // of the levels, as in LevelBlock
   bool has_solidity = true;            // false for a table of 0.7.0, which has only the convexity
 
   void erase_smaller(double least_area);
 
-  // Only a study needs the lengths and crossings of the test lines, which are most of a small
-  // table.
+  // Serialises the table. Only a study needs `with_lines`: the lengths and crossings of the test
+  // lines, which are most of a small table.
   std::string bytes(bool with_lines = true) const;
-  // Errc::bad_input if they are damaged.
+  // Parses the result of bytes(). Errc::bad_input if it is damaged.
   static ObjectTable from_bytes(std::string bytes, std::size_t classes);
 };
 
-// Reads all channels of the picture's file. Without `objects`, it takes the regions of the map.
-// The objects in `covered` are measured there, except for their rings. `remarks` gets what the user
-// should know of the levels.
+// Measures the shapes of `objects`, or if that is null of the map's regions, and their levels in
+// all channels of the picture's file. `covered` has the whole shapes of overlapped objects, which
+// count instead, except for their rings. `remarks` gets notes and warnings on the levels.
 ObjectTable measure_objects(const Picture& picture, const LabelImage& map, const ObjectMap* objects,
                             std::span<const ObjectMap> covered, int ring,
                             std::vector<PictureRemark>& remarks);
 
-// The columns with numbers, for tables whose images may have other channels.
+// The numeric columns of a table of objects, over images that may differ in their channels.
 class ObjectColumns {
  public:
-  // From x to weight; the others are levels.
+  // The number of leading columns, x to weight, on position and shape. The others are levels.
   static constexpr std::size_t kOfShape = 10;
 
-  // Lengths are in micrometres, or else in pixels.
   explicit ObjectColumns(bool in_micrometres);
-  // Adds the channels that it lacks so far.
+  // Adds columns for those channels of `table` that have none yet.
   void add(const ObjectTable& table);
-  // Whether the levels of a column have another type in some tables than in others.
+  // Whether the added tables differ in the bit depth of their levels.
   bool mixes_bits() const { return bits_.size() > 1; }
 
   const std::vector<std::string>& titles() const { return titles_; }
   const std::vector<std::string>& channels() const { return channels_; }
-  // The column that says whether the levels of this one are saturated; it is one of levels.
+  // Returns the index of the column saturated_CHANNEL that belongs to `column`, a column of levels.
   std::size_t saturation_of(std::size_t column) const;
-  // NaN where the table has no value.
+  // Returns one object's values in the order of titles(); NaN for a channel that the table lacks.
   std::vector<double> row_of(const ObjectTable& table, std::size_t row,
                              const Footprint& place) const;
 

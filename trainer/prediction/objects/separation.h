@@ -16,29 +16,30 @@ namespace frag::trainer {
 // Where the objects of a prediction come from.
 struct Separated {
   enum class By { nothing, shape, depth, masks };
-  By by = By::nothing;                 // then it has only connected regions
-  std::vector<std::string> classes{};  // that consist of objects
-  int least_area = 0;                  // by shape, in pixels
+  By by = By::nothing;                 // with `nothing`, there are only connected regions
+  std::vector<std::string> classes{};  // the classes that consist of objects
+  int least_area = 0;                  // in pixels; only for the separation by shape
 
   explicit operator bool() const { return by != By::nothing; }
-  // Without any separation, all classes have regions.
+  // Whether the class `name` consists of objects. True for all classes if nothing is separated.
   bool has(const std::string& name) const;
   bool operator==(const Separated&) const = default;
 };
 
-// `by_shape` are the classes that the user has named. Errc::usage for an unknown one, for all, and
-// for any if the model has depths. A `least_area` of 0 is the usual one; any other needs classes.
+// Decides how objects are separated: by the model's depths, or by shape for the classes `by_shape`.
+// A `least_area` of 0 is the default; any other needs `by_shape`. Errc::usage if `by_shape` has an
+// unknown class or all classes, or any although the model has depths.
 Separated separated_by(const ModelCard& card, const std::vector<std::string>& by_shape = {},
                        int least_area = 0);
 
 Json to_json(const Separated& separated);
-// Null is none. Errc::bad_input begins with `what`.
+// Parses the result of to_json(); null means no separation. Errc::bad_input begins with `what`.
 Separated separated_from_json(const Json& json, const std::string& what);
 
-// Of a network of objects.
+// Returns for each class of a network of objects whether it has objects; the background has none.
 PerLabel<bool> classes_of_objects(const ModelCard& card);
 
-// For a map of that model. Without `depths`, it is by shape.
+// Returns the settings for separate_objects() on a map of that model; by shape if `depths` is null.
 Separation separation_for(const ModelCard& card, const Separated& separated,
                           const LabelImage* depths);
 
