@@ -18,19 +18,19 @@ class ClassAreas {
  public:
   explicit ClassAreas(CountedClasses counted = {}) : counted_(std::move(counted)) {}
 
-  // Per class, of an image. A pixel size of 0 is unknown.
+  // Adds an image with that many pixels per class. A pixel size of 0 is unknown.
   void add(const std::vector<std::uint64_t>& pixels, double micrometres_per_pixel);
 
   std::uint64_t images() const { return images_; }
   std::uint64_t all_pixels() const;
-  // Of the square micrometres if all images have a pixel size, else of the pixels. NaN as in
-  // CountedClasses::shares_of().
+  // Returns each class's area fraction: by square micrometres if all images have a pixel size, else
+  // by pixels. NaN for a class that is left out, and for all if no area counts.
   std::vector<double> shares() const;
   std::vector<double> shares_of_pixels() const;
-  // Of all classes; 0 unless all images have one and the same pixel size.
+  // Returns the total area of all classes; 0 unless all images have one and the same pixel size.
   double square_micrometres() const;
 
-  // These follow the cells or keys in `first`. Unknown shares and areas are empty, or null.
+  // These append each class's share, pixels and µm² to `first`. Unknown values are empty, or null.
   static std::string header(std::vector<std::string> first,
                             const std::vector<std::string>& classes);
   std::string line(std::vector<std::string> first) const;

@@ -12,18 +12,18 @@
 namespace frag::trainer {
 
 struct ChannelPicture {
-  Image roots;  // the square roots of the levels' shares of their range, which keep dim ones apart
-  double lowest, highest;  // that range
+  Image roots;  // 8 bits: the root of each level's place in the range, which keeps dim ones apart
+  double lowest, highest;  // the range of the channel's levels
   double bright;           // the level that 0.1 % of the pixels exceed
 
-  // In grey, with that display range.
+  // Returns the channel as a grey image, with the levels from `black` to `white` as display range.
   Image shown(double black, double white) const;
 };
 
-// The bytes of a file with all channels. It is empty for a slide and for a brightfield image in
-// colour. Errors as FileLevels.
+// Returns the bytes of a file with a small picture of each channel. Empty for a whole-slide image
+// and for a brightfield image in colour. Errors as FileLevels.
 std::string pictures_of_channels(const Picture& picture);
-// Absent if that file lacks the channel. Errc::bad_input if it is damaged.
+// Reads a channel from pictures_of_channels(). Absent if it lacks it; Errc::bad_input if damaged.
 std::optional<ChannelPicture> picture_of_channel(std::string file, const std::string& channel);
 
 }  // namespace frag::trainer

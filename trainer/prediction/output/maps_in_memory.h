@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The maps and the thumbnail of a Prediction, from the classes of fragments or of pixels. Any
-// thread.
+// Makes the maps and thumbnail of a Prediction from classified fragments or pixels. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -13,18 +12,18 @@
 
 namespace frag::trainer {
 
-// Why the image can have no maps in memory; empty if it can. `planes` is the number of classes if
-// it is to have a map of probabilities, and else 0.
+// Returns why the image can have no maps in memory; empty if it can. `planes` is the number of
+// classes if a map of probabilities is wanted, and else 0.
 std::string obstacle_to_maps(const Picture& picture, std::size_t planes);
 
-// These need an image without an obstacle. The pixels must have kept their probabilities, if those
-// are wanted.
+// These fill the maps of `to`, if obstacle_to_maps() is empty. With `with_probabilities`, a
+// PixelMap must have kept its probabilities.
 void add_maps(Prediction& to, const Picture& picture, const PicturePrediction& tiles,
               bool with_probabilities);
 void add_maps(Prediction& to, const Picture& picture, const PixelMap& pixels,
               bool with_probabilities);
 
-// PNG files. The image is shown as the model has cropped it.
+// These return a small PNG of the image as the model has cropped it, with any given classes on it.
 std::string thumbnail_of(const Picture& picture);
 std::string thumbnail_of(const Picture& picture, const PicturePrediction& tiles,
                          const ModelCard& card);

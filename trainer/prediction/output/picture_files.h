@@ -15,7 +15,7 @@
 
 namespace frag::trainer {
 
-// What a label image has outside a region: the largest number that no class has.
+// Returns the value that a label image has outside a region: the largest that no class has.
 std::uint8_t label_outside_region(const std::vector<PaletteEntry>& palette);
 
 class PictureFiles {
@@ -24,7 +24,7 @@ class PictureFiles {
     std::filesystem::path maps, outlines;  // folders; empty: none
     bool ome_tiff = false;                 // instead of PNG
     OutlineForm outline_form = OutlineForm::tiles;
-    std::string work{};  // a word that is the same for all predictions of these images
+    std::string work{};  // identifies these images in the folders' mark of unfinished work
   };
 
   // Creates the folders.
@@ -32,24 +32,25 @@ class PictureFiles {
 
   struct Written {
     std::string stem;
-    std::filesystem::path labels{}, outlines{}, objects{};  // if there are any
+    std::filesystem::path labels{}, outlines{}, objects{};  // paths; empty if not written
     std::vector<std::filesystem::path> all{};
   };
 
-  // Calls `evidence` only if there are maps. Errors as geojson_of(), and Errc::io.
+  // Writes an image's outlines, and its maps of classes and of evidence; only the maps call
+  // `evidence`. Errors as geojson_of(), and Errc::io.
   Written write(const Picture& picture, const PicturePrediction& prediction, const ModelCard& card,
                 const std::function<ActivationMaps()>& evidence);
 
-  // The same for a map of pixels. Very large labels are an OME-TIFF in any case. `table` is
-  // that of its objects, if it has any.
+  // Writes the outlines, labels, objects and overlay of a map of pixels. Very large labels are an
+  // OME-TIFF in any case. `table` is that of the map's objects, if it has any.
   Written write(const Picture& picture, const PixelMap& map, const ModelCard& card,
                 std::vector<PaletteEntry> palette, const CountedClasses& counted,
                 const ObjectTable& table);
 
-  // For an image whose files an earlier run has written. False if another one has that stem by now.
+  // Reserves the stem of files that an earlier run has written. False if another image has it.
   bool claim(const std::string& stem) { return taken_.insert(stem).second; }
 
-  // Until this call, the folders are marked as unfinished.
+  // Removes the mark of unfinished work that the first write() has put into the folders.
   void finish();
 
  private:

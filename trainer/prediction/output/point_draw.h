@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Draws the points of a count while the images pass by: each is any of their pixels with equal
-// chance, independently of the others. The same images and seed give the same points.
+// Samples the points of a point count while the images pass by. Each point is any of their pixels
+// with equal chance, independently of the others. The same images and seed give the same points.
 #pragma once
 
 #include <cstddef>
@@ -19,12 +19,12 @@ namespace frag::trainer {
 
 class PointDraw {
  public:
-  // Errc::usage if the table exists: it may hold a person's work.
+  // Errc::usage unless `table` is a new CSV file: an existing one may hold a person's work.
   PointDraw(std::filesystem::path table, std::vector<std::string> classes, std::int64_t shrink,
             std::size_t count, std::uint64_t seed, std::vector<std::string> left_out);
 
   void add(const Picture& picture, const PixelMap& map);
-  // Writes the table, its record and a page that shows each point. At least one image was added.
+  // Writes the table, its record and a page that shows each point. Needs at least one added image.
   void write();
 
  private:

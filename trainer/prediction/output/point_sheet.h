@@ -22,15 +22,15 @@ class PixelsOfMap {
   std::vector<std::int64_t> before_{0};  // by tile
 };
 
-// That pixel of the map, in pixels of the image's file.
+// Describes `pixel` of the map as a point: its position in the image's file, and its mapped class.
 DrawnPoint drawn_point(std::string image, const Footprint& place, const LabelImage& map,
                        const Box& pixel);
 
-// HTML: the pixel under a cross. It shows more for a model that looks `shrink` times as coarsely.
+// Returns HTML that shows `pixel` under a cross. The surroundings shown grow with `shrink`.
 std::string picture_of_point(const DecodedSource& pixels, const Box& pixel, std::int64_t shrink,
                              std::size_t index);
 
-// Writes the page and the record beside `table`. `then` is HTML, and says what follows the count.
+// Writes the page of points and the record next to `table`. `then` is HTML that says what follows.
 void write_point_sheet(const std::filesystem::path& table, const PointRecord& record,
                        const std::vector<std::string>& pictures, const std::string& then);
 

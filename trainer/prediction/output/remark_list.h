@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Joins equal remarks on several images, so that each is told once.
+// Joins equal remarks on several images, so that each is logged once.
 #pragma once
 
 #include <cstdint>
@@ -12,13 +12,13 @@
 
 namespace frag::trainer {
 
-// As a note or a warning.
+// Logs the remark as a warning if it `warns`, and otherwise as a note.
 void tell_remark(const PictureRemark& remark);
 
 class RemarkList {
  public:
   void add(const std::string& image, const PictureRemark& remark);
-  // "a.png and 11 more: ...". After 20 notes or 20 warnings, the others are details.
+  // Logs each remark once, as "a.png and 11 more: ...". Beyond 20 notes or warnings, as details.
   void tell() const;
 
  private:
