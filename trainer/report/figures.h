@@ -13,9 +13,9 @@ namespace frag::trainer {
 
 inline constexpr std::size_t kMostMatrixClasses = 40, kMostCurves = 24;
 
-// The confusion matrix, unless there are more than kMostMatrixClasses. With `trial`, the ROC curves
-// of up to kMostCurves classes with the least area, numbered from 1 as in the card. None if the
-// verdict has no accuracy.
+// Draws the confusion matrix, unless there are more than kMostMatrixClasses. With `trial`, it also
+// draws the ROC curves of up to kMostCurves classes with the least AUC, numbered from 1 as in the
+// card. Empty if the verdict has no accuracy.
 std::vector<Figure> draw_figures(const Verdict& verdict, const Trial* trial);
 
 }  // namespace frag::trainer
