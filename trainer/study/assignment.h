@@ -9,8 +9,8 @@
 
 namespace frag::trainer::studies {
 
-// Returns the titles of the factors, and tells what it has assumed. Errc::bad_input for a measured
-// image that fits no rule; a left-out one keeps empty names.
+// Sets each image's specimen, condition and levels, logs its assumptions, and returns the factors'
+// titles. Errc::bad_input if no rule fits a measured image; a left-out one keeps empty names.
 std::vector<std::string> assign_specimens(std::vector<StudyImage>& images,
                                           const StudyOptions& options);
 

@@ -10,17 +10,17 @@
 
 namespace frag::trainer::studies {
 
-// Those that differ in one factor, and then the differences of these differences.
+// Returns the pairs of conditions that differ in one factor, and then their interactions.
 std::vector<Comparison> comparisons_of(const Study& study);
 
-// Gives each measure its means and differences.
+// Sets each measure's means and differences, with their intervals and p-values.
 void compare_conditions(Study& study);
 
-// "welch", "paired", or "mixed" if differences within specimens are compared between groups.
+// Names the test: "welch", "paired", or "mixed" if paired differences are compared between groups.
 const char* test_of(const Comparison& comparison, const StudyEstimate& difference);
 
-// The specimens that have no measured image in a condition which lists them or pairs them, as
-// "p6 (after)": either those that the user has `excluded`, or the others.
+// Lists the specimens that have no measured image in a condition that lists or pairs them, as "p6
+// (after)". With `excluded`, it lists those that the user has excluded; otherwise the others.
 std::vector<std::string> missing_specimens(const Study& study, bool excluded);
 
 }  // namespace frag::trainer::studies

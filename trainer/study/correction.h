@@ -11,16 +11,16 @@
 
 namespace frag::trainer::studies {
 
-// A mapped class with fewer named points in a condition is corrected only in part.
+// A mapped class with fewer labelled points than this in a condition is corrected only in part.
 inline constexpr double kLeastPointsOfClass = 5;
 
 struct CountedSpecimen {
-  std::vector<double> mapped;        // the share of each class in its maps
+  std::vector<double> mapped;        // the area fraction of each class in the specimen's maps
   std::vector<CountedPoint> points;  // at least one, in the order of their draw
 };
 
-// By class. A specimen is corrected by the mistakes of the whole condition, and by its own only as
-// far as the specimens differ in them by more than chance.
+// Returns the specimens' corrected area fractions for each class. Each is corrected by the errors
+// of the whole condition, and by its own only as far as specimens differ in them beyond chance.
 std::vector<SpecimenValues> corrected_by_points(const std::vector<CountedSpecimen>& specimens,
                                                 const CountedClasses& counted = {});
 

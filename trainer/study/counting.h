@@ -11,8 +11,8 @@ namespace frag::trainer::studies {
 
 inline constexpr const char* kStudyPoints = "points.csv";
 
-// Corrects the area fractions by the points that are named in the study's folder, and draws more if
-// the options say so. No named point is ever removed. Errors as read_point_table().
+// Corrects the area fractions by the labelled points in the study's folder, and draws more if the
+// options say so. No labelled point is ever removed. Errors as read_point_table().
 void count_study(Study& study);
 
 }  // namespace frag::trainer::studies

@@ -7,8 +7,8 @@
 
 namespace frag::trainer::studies {
 
-// Warns of what makes the conditions hard to compare. Errc::bad_input if several models made the
-// results, and as read_result() and assign_specimens().
+// Reads the results, arranges their images, and warns of what makes conditions hard to compare.
+// Errc::bad_input if several models made them; also throws as read_result() and assign_specimens().
 Study design_study(StudyOptions options);
 
 }  // namespace frag::trainer::studies

@@ -19,9 +19,9 @@ namespace frag::trainer::studies {
 
 class DesignTable {
  public:
-  // `factors` are the titles of the columns that --factor names, and `files` the sorted names of
-  // the images. Errors as read_table(); Errc::usage for wrong `columns`; Errc::bad_input if a
-  // column is missing, or if two rows contradict each other.
+  // Reads `options.table`. `factors` are the titles of the columns that --factor names, and `files`
+  // the sorted names of the images. Errors as read_table(); Errc::usage for wrong `columns`;
+  // Errc::bad_input if a column is missing, or if two rows contradict each other.
   DesignTable(const StudyOptions& options, const std::vector<std::string>& factors,
               const std::vector<std::string>& files);
 
@@ -29,10 +29,10 @@ class DesignTable {
   bool has_conditions() const { return !columns_[kCondition].empty(); }
   std::vector<std::string> titles_of_conditions() const;
 
-  // Gives the image what its row says, also for its empty levels. Errc::bad_input without a
-  // complete row.
+  // Sets the image's specimen, condition and empty levels from its row, or excludes it if the row
+  // says so. Errc::bad_input without a complete row.
   void assign(StudyImage& image, const std::string& file);
-  // After all images: of rows without an image, and of columns that would divide a specimen.
+  // After all assign(): warns of rows without an image, and unused columns that divide a specimen.
   void warn_of_unused() const;
 
  private:
@@ -49,13 +49,13 @@ class DesignTable {
   std::string joined(const LabelRow& row, Role role) const;
 
   const std::string name_;
-  std::map<Role, std::string> named_;  // by the user
-  std::vector<std::string> factors_;   // instead of that for the condition
+  std::map<Role, std::string> named_;  // the column titles that the user has given
+  std::vector<std::string> factors_;   // titles of the columns that replace the condition's
   std::vector<std::string> header_;
   Columns columns_{};
   std::vector<LabelRow> rows_;  // all their cells are `others`, and `labels` is a page or box
   std::map<std::string, const LabelRow*> by_key_;
-  std::set<std::int64_t> unused_;  // lines
+  std::set<std::int64_t> unused_;  // line numbers of rows that no image has matched
   std::map<std::pair<std::string, std::string>, std::vector<const LabelRow*>> of_specimens_;
 };
 

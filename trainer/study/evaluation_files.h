@@ -14,7 +14,7 @@
 
 namespace frag::trainer::studies {
 
-// Its key "files" lists the other files. Without the key "images", the evaluation is unfinished.
+// The study's record. Its key "files" lists the other files; without "images", it is unfinished.
 inline constexpr const char* kStudyRecord = "study.json";
 inline constexpr const char *kStudyPage = "report.html", *kStudyFigure = "figure.png";
 
@@ -26,14 +26,14 @@ class EvaluationFiles {
   EvaluationFiles(const EvaluationFiles&) = delete;
   EvaluationFiles& operator=(const EvaluationFiles&) = delete;
 
-  // Call it before the page and the figure are written, with the marks of the study's images.
+  // Registers the images' withdrawal marks. Call it before the page and the figure are written.
   void show(const std::string& marks);
 
   // Adds a file to the evaluation, and returns the path at which to write it.
   std::filesystem::path add(const std::string& name);
   void write(const std::string& name, std::string_view bytes);
 
-  // kStudyRecord must be among the files.
+  // Moves a differing earlier evaluation aside, and renames the files, which include kStudyRecord.
   void commit();
 
  private:

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The factors of a study: the names and the order of their levels, and the conditions that they
-// make.
+// The names and the order of the levels of a study's factors, and the conditions that they make.
 #pragma once
 
 #include <string>
@@ -11,9 +10,8 @@
 
 namespace frag::trainer::studies {
 
-// Gives a study that has the titles of its factors their levels, and sorts the images into its
-// conditions and specimens. Errc::usage if an option names what does not exist, and for too many
-// conditions.
+// Fills in the levels of the study's factors, which have their titles, and sorts the images into
+// conditions and specimens. Errc::usage for an unknown name in an option, or too many conditions.
 void sort_into_conditions(Study& study, std::vector<StudyImage> images);
 
 }  // namespace frag::trainer::studies

@@ -16,8 +16,8 @@ struct StudyFigure {
   std::string sources{};  // a sentence with the names of its images
 };
 
-// A lettered panel per condition, with the image that is nearest to its means, the outlines of its
-// classes and a scale bar. It fills two columns of a journal at 300 dpi.
+// Draws a lettered panel per condition, with the image that is nearest to its means, the outlines
+// of its classes and a scale bar. The figure fills two columns of a journal at 300 dpi.
 StudyFigure figure_of_study(const Study& study);
 
 }  // namespace frag::trainer::studies

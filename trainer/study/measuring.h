@@ -10,8 +10,8 @@
 
 namespace frag::trainer::studies {
 
-// `write` gets the table of all regions as lines of CSV, if any are measured. Errors as
-// MeasuredResult::map_of().
+// Lists the study's measures, and computes them for each image and specimen. `write` gets the CSV
+// lines of the table of regions, if any are measured. Errors as MeasuredResult::map_of().
 void measure_study(Study& study, const std::function<void(const std::string&)>& write);
 
 }  // namespace frag::trainer::studies

@@ -10,8 +10,8 @@
 
 namespace frag::trainer::studies {
 
-// Paragraphs on the model, the measurement and the statistics, and then the references. They speak
-// only of the reported measures.
+// Returns paragraphs on the model, the measurement and the statistics, and then the references.
+// They cover only the reported measures.
 std::vector<std::string> methods_of_study(const Study& study);
 inline constexpr std::size_t kParagraphsOfMethods = 3;
 

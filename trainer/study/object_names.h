@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What plots, captions and Methods call the objects of a study, its channels, and the columns of
-// its table of objects. A value.
+// The words that plots, captions and Methods use for a study's objects, channels and columns.
 #pragma once
 
 #include <map>
@@ -23,12 +22,12 @@ class ObjectNames {
   // Errc::usage if the options name a channel that `columns` lack.
   ObjectNames(const StudyOptions& options, const ObjectColumns& columns);
 
-  // In the plural.
+  // Returns the word for the objects, in the plural, such as "nuclei".
   const std::string& objects() const { return objects_; }
   std::string channel(const std::string& name) const;
-  // As "GFP intensity" for "mean_GFP", or "area" for "area_um2".
+  // Returns a column's quantity in words: "GFP intensity" for "mean_GFP", "area" for "area_um2".
   std::string quantity(const std::string& column) const;
-  // As "µm²" for "area_um2"; empty for levels and ratios.
+  // Returns a column's unit, as "µm²" for "area_um2"; empty for levels and ratios.
   static std::string unit(const std::string& column);
 
  private:

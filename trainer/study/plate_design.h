@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Gives the images of a plate their specimens and conditions from its map: it finds the well, the
-// plate and the time in the name of each image.
+// Assigns images to specimens and conditions by a plate map and the wells and times in their names.
 #pragma once
 
 #include <optional>
@@ -12,9 +11,9 @@
 
 namespace frag::trainer::studies {
 
-// Returns the titles of the factors. Absent, and nothing changes, unless the table of the study is
-// a plate map and the images name wells. With several times, it pairs the wells in `options`.
-// Errors as read_plate_map(); also Errc::bad_input if a well or a plate is unclear.
+// Sets each image's specimen and condition from the study's plate map, and returns the factors'
+// titles. Absent, changing nothing, without such a map or wells in the names. With several times,
+// it sets `options.paired`. Errors as read_plate_map(), and for an unclear well or plate.
 std::optional<std::vector<std::string>> assign_wells(std::vector<StudyImage>& images,
                                                      StudyOptions& options);
 

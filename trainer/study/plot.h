@@ -11,9 +11,8 @@
 
 namespace frag::trainer::studies {
 
-// One for each kind of measure. If the user has chosen several kinds, one with all of them comes
-// first. A panel per measure has a point per specimen, and the mean of each condition with its
-// interval.
+// Draws a plot for each kind of measure; the first, plot.svg, has all main measures. Each measure's
+// panel has a point per specimen, and the mean of each condition with its interval.
 std::vector<Figure> plots_of_study(const Study& study);
 std::string file_of_plot(const Study& study, const MeasureKind& kind);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Decides what a study may pool, once its images have their specimens. Each function tells what it
+// Decides what a study may pool, once its images have their specimens. Each function logs what it
 // changes, and throws a question as Errc::bad_input if only the user knows the answer.
 #pragma once
 
@@ -10,18 +10,18 @@
 
 namespace frag::trainer::studies {
 
-// Equal for an image that was measured again, and for its copies. Fields that show only one class
-// may be equal without being copies.
+// Returns a key that is equal for copies and repeated measurements of an image. It includes the
+// name of a field that shows only one class, since such fields may be equal without being copies.
 std::string identity_of(const StudyImage& image);
 
-// Asks about images without a mask, about the pages of stacks, and about namesakes in several
-// results, which it renames if they are different.
+// Throws a question if images lack masks, are pages of stacks, or have specimens of one name in
+// several results, unless the options settle it. Renames such specimens if they are different.
 void ask_about_pooling(std::vector<StudyImage>& images, const Study& study);
 
-// Those with pixels several times as large as the fields of their specimen have.
+// Leaves out images whose pixels are at least three times as wide as their specimen's median.
 void leave_out_overviews(std::vector<StudyImage>& images);
 
-// Specimens of one condition become one if their images are copies, or overlap.
+// Merges specimens of a condition whose images are copies or overlap. Across conditions, it warns.
 void join_copied_specimens(std::vector<StudyImage>& images, const Study& study);
 
 void name_training_images(const std::vector<StudyImage>& images);

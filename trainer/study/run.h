@@ -14,7 +14,8 @@ struct StudyOutput {
   Json json;
 };
 
-// Errc::usage if the folder has other files than those of a study, and the errors of its steps.
+// Runs all steps of a study, whose errors pass through, and writes its folder. Errc::usage if that
+// folder has other files than those of a study.
 StudyOutput run_study(const StudyOptions& options);
 
 }  // namespace frag::trainer::studies

@@ -10,16 +10,16 @@
 
 namespace frag::trainer::studies {
 
-// Its tables by name, each as a list of rows.
+// Returns the tables conditions, differences, specimens, images and measures, as lists of rows.
 Json tables_of_study(const Study& study);
 
-// The levels of each factor, in their order.
+// Returns each factor's title and its levels in their order.
 Json factors_of_study(const Study& study);
 
-// For R and its like: a row per specimen and measure, and the same per image.
+// Returns two tables in long format, as for R: a row per specimen and measure, and one per image.
 std::vector<CsvSheet> long_sheets_of_study(const Study& study);
 
-// The tables as CSV, where a list has a column for each measure. Empty tables are left out.
+// Converts tables_of_study() to CSV, with a column per measure for lists. Omits empty tables.
 std::vector<CsvSheet> sheets_of_study(const Json& tables);
 
 }  // namespace frag::trainer::studies
