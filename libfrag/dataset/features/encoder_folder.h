@@ -16,32 +16,32 @@ namespace frag {
 
 inline constexpr const char* kEncoderFile = "encoder.json";
 
-// features/ next to the cache of sources.
+// The default root of encoder folders: features/ in the user's cache, else in the temporary folder.
 std::filesystem::path usual_features_folder();
 
 class EncoderFolder {
  public:
-  // The folder for these `facts`: all that decides the features, apart from the pixels. Creates it
-  // if it is new; `name` is for people. Errc::io.
+  // Opens the encoder's folder in `root`, and creates it if it is new. `facts` are all that decides
+  // the features, apart from the pixels; `name` is only for display. Errc::io.
   static EncoderFolder create(const std::filesystem::path& root, const Json& facts,
                               std::int64_t width, const std::string& name);
-  // Errc::not_found lists the encoders in `root`.
+  // Opens the folder `digest` in `root`. Errc::not_found, with a list of the encoders there.
   static EncoderFolder open(const std::filesystem::path& root, const std::string& digest);
 
-  // As create(), but only if it exists.
+  // Opens the folder that create() would use for `facts` and `width`; nullopt if it does not exist.
   static std::optional<EncoderFolder> find(const std::filesystem::path& root, const Json& facts,
                                            std::int64_t width);
-  // By digest. One that cannot be read gives a note.
+  // All encoder folders in `root`, sorted by digest. Logs and skips those that cannot be read.
   static std::vector<EncoderFolder> all_in(const std::filesystem::path& root);
 
-  // Its name and input, for people.
+  // The encoder's name, input, channels and precision, as one line for messages.
   std::string title() const;
   std::filesystem::path path() const { return root_ / digest_; }
   const std::string& digest() const { return digest_; }     // 16 hexadecimal digits
   std::int64_t width() const { return width_; }             // features per fragment
   const Json& description() const { return description_; }  // the content of encoder.json
 
-  // To be held while a file in it is replaced.
+  // Waits for the folder's lock. Hold it while replacing or deleting a file in the folder.
   FileLock lock() const;
 
  private:

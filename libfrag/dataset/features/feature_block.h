@@ -14,18 +14,18 @@
 
 namespace frag {
 
-// By the fragment's number within its source.
+// Maps a fragment's number within its source to its feature vector.
 using FeatureBlock = std::map<std::int64_t, std::vector<float>>;
 
-// `key` names the encoder, the source and the block; the file's digest includes it. `marks` are
-// the marks_of() the source.
+// Returns the bytes of the block's safetensors file. `key` names the encoder, the source and the
+// block, and is part of the checksum. `marks` are the source's withdrawal marks, from marks_of().
 std::string write_feature_block(const FeatureBlock& block, std::int64_t width,
                                 const std::string& key, const std::string& marks = {});
 
-// Those marks; empty if the file has none.
+// The withdrawal marks in the header of a block's file; empty if it has none.
 std::vector<std::string> marks_in(const rounds::TensorLayout& file);
 
-// nullopt if the file is damaged, or has another width or key.
+// Parses the bytes of a block's file; nullopt if they are damaged or have another width or key.
 std::optional<FeatureBlock> parse_feature_block(std::string file, std::int64_t width,
                                                 const std::string& key);
 

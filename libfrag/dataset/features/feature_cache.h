@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The size of a folder of features, and how it is kept small. Other programs may use the folder
-// meanwhile: they compute again what they miss.
+// Measures a folder of cached features and trims it to a size limit. Other programs may use the
+// folder meanwhile: they recompute the features that were removed.
 #pragma once
 
 #include <chrono>
@@ -12,14 +12,14 @@
 
 namespace frag {
 
-// For usual_features_folder(): FRAG_FEATURES_GIB, or 20 GiB. Errc::usage if that is no number.
+// The cache's limit in bytes: $FRAG_FEATURES_GIB, default 20 GiB. Errc::usage if that is invalid.
 std::uint64_t feature_cache_limit();
 
 struct CachedEncoder {
   std::string digest, name;
   std::uint64_t bytes = 0;
 };
-// By digest; empty if `root` does not exist.
+// The encoders in `root` and their sizes on disk, sorted by digest; empty if `root` does not exist.
 std::vector<CachedEncoder> cached_encoders(const std::filesystem::path& root);
 
 // Removes the least recently used features until the others take at most `most_bytes`, but none

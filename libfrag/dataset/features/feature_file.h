@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A block of features as a file in an encoder's folder. Any number of processes may share it.
+// Reads and writes the files of features in an encoder's folder, which many processes may share.
 #pragma once
 
 #include <string>
@@ -10,13 +10,13 @@
 
 namespace frag {
 
-enum class FeatureDamage { noted, unsaid };
+enum class FeatureDamage { noted, unsaid };  // whether a damaged file is logged
 
-// `name` begins with a digest. Empty if the file is absent or damaged.
+// Reads the block `name`, which begins with a digest. Empty if its file is absent or damaged.
 FeatureBlock read_feature_file(const EncoderFolder& folder, const std::string& name,
                                FeatureDamage damage);
 
-// Adds the rows that the file has to `block`, and then replaces it. Errc::io.
+// Merges the stored rows of the block `name` into `block`, then replaces the file. Errc::io.
 void write_feature_file(const EncoderFolder& folder, const std::string& name,
                         const std::string& marks, FeatureBlock& block);
 

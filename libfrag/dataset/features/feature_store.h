@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Kept features, by source and view. They belong to the pixels of a source and to a grid on it, so
-// datasets that share a source share its features.
-//
-// A store holds one block in memory, so ask for neighbours together. One thread at a time; any
-// number of processes may share the folder.
+// Stores features on disk, keyed by the pixels of a source and its grid of fragments, so datasets
+// that share a source share its features. A store holds one block in memory, so ask for neighbours
+// together. One thread at a time; any number of processes may share the folder.
 #pragma once
 
 #include <cstdint>
@@ -24,43 +22,42 @@ struct FeaturePlace {
   std::string marks{};      // marks_of() the source, by which a withdrawal finds its features
 };
 
-// What identifies the pixels of a source.
+// A text that identifies a source's pixels: their digest, size, channels and bit depth.
 std::string pixels_key(const Source& source);
 
-// The places of a dataset's fragments.
+// Maps the id of a dataset's fragment to its FeaturePlace, the key of its features in a store.
 class FragmentPlaces {
  public:
-  // `catalog` must outlive it.
+  // `catalog` must outlive this object.
   explicit FragmentPlaces(const Catalog& catalog);
-  // Errc::not_found for an id that the dataset lacks.
+  // The key of the features of fragment `id`. Errc::not_found if the dataset lacks that id.
   FeaturePlace operator()(FragmentId id);
 
  private:
   const Catalog& catalog_;
   const std::string tiling_;        // what decides the fragments of a source, apart from its pixels
-  FragmentId first_ = 0, end_ = 0;  // of the last source
-  std::string series_, marks_;      // the same
+  FragmentId first_ = 0, end_ = 0;  // ids [first_, end_) of the source that was looked up last
+  std::string series_, marks_;      // of the source that was looked up last
 };
 
 class FeatureStore {
  public:
-  static constexpr std::int64_t kBlock = 1024;  // numbers per file
+  static constexpr std::int64_t kBlock = 1024;  // fragments per file
 
   using Damage = FeatureDamage;
 
-  // `twin` is another folder of the same network. What is found only there is copied.
+  // Features that `folder` lacks are copied from `twin`, another folder of the same network.
   explicit FeatureStore(EncoderFolder folder, Damage damage = Damage::noted,
                         std::optional<EncoderFolder> twin = {});
 
   const EncoderFolder& folder() const { return folder_; }
 
-  // Empty if they are not kept; a damaged file counts as absent. Valid until the next call.
+  // One fragment's features; empty if absent or in a damaged file. Valid until the next call.
   std::span<const float> find(const FeaturePlace& place);
-  // The rows of these fragments, in any order, one after the other. Errc::not_found if one is not
-  // kept.
+  // The features of `ids`, in that order, as [ids, width]. Errc::not_found if any is absent.
   std::vector<float> read(const Catalog& catalog, std::span<const FragmentId> ids);
 
-  // Writes when it moves to another block, and in flush(). Errc::io.
+  // Stores one fragment's features. They reach the disk on a change of block or flush(). Errc::io.
   void add(const FeaturePlace& place, std::span<const float> features);
   void flush();
 
@@ -71,8 +68,8 @@ class FeatureStore {
   const Damage damage_;
   const std::optional<EncoderFolder> twin_;
 
-  std::string name_;   // of the block in memory: its file, without folders and extension
-  std::string marks_;  // of its source
+  std::string name_;   // file name of the block in memory, without folders and extension
+  std::string marks_;  // withdrawal marks of the source of the block in memory
   FeatureBlock block_, of_twin_;
   bool changed_ = false;
 };
