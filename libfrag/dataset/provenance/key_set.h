@@ -13,7 +13,7 @@
 
 namespace frag {
 
-// In this order, so that the larger of two answers is the one that counts.
+// The result of a look-up. The order lets std::max() combine the results of several look-ups.
 enum class Answer { no, cannot_tell, yes };
 
 class KeySet {
@@ -25,18 +25,18 @@ class KeySet {
   explicit KeySet(std::vector<std::uint64_t> keys, std::size_t most_bytes = kMostBytes);
 
   bool empty() const { return values_.empty(); }
-  // About the length of its JSON.
+  // The approximate length of json(), in bytes.
   std::size_t bytes() const;
 
-  // `yes` is wrong for one in 16 million other keys, or at worst for one in a million; a set that
-  // had to keep fewer bits says `cannot_tell` instead.
+  // Looks up `key`. `no` is certain. `yes` is a false positive for one in 16 million absent keys,
+  // at worst one in a million; a set that had to keep fewer bits answers `cannot_tell` instead.
   Answer contains(std::uint64_t key) const;
 
-  // {"count": N, "bits": K, "code": "..."}. A key stands for the value floor(key N 2^K / 2^64).
-  // The code holds the gaps between the ascending values: gap / 2^K one-bits, a zero-bit, and the
-  // low K bits of the gap, highest first, in the letters of Base64.
+  // Returns {"count": N, "bits": K, "code": "..."}. A key is stored as floor(key N 2^K / 2^64). The
+  // code holds the gaps between the ascending values: gap / 2^K one-bits, a zero-bit, and the low K
+  // bits of the gap, highest first, in the letters of Base64.
   Json json() const;
-  // Errc::bad_input begins with `what`.
+  // Parses the output of json(). The message of Errc::bad_input begins with `what`.
   static KeySet from_json(const Json& json, const std::string& what);
 
   bool operator==(const KeySet&) const = default;

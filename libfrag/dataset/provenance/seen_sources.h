@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Which images a network and its ancestors have seen, so that an evaluation can tell whether it
-// measures on them. It holds short digests, but no names, classes or groups.
-//
-// Values and pure functions; any thread.
+// Records which images a network and its ancestors were trained on, so that an evaluation can
+// detect leakage. It holds short digests, but no names, classes or groups. Pure; any thread.
 #pragma once
 
 #include <cstdint>
@@ -19,62 +17,62 @@ namespace frag {
 // Whether a training also saw images that its record lacks.
 enum class Unrecorded {
   none,
-  others,  // but none of those that it reserves
-  any,
+  others,  // it did, but none of those in TrainingRecord::reserved
+  any,     // it may have seen any image
 };
 
-// One training. The sets hold the SourceKeys of sources.
+// The images that one training used. The sets hold the SourceKeys of sources.
 struct TrainingRecord {
-  std::string dataset{};              // id
-  std::vector<std::string> splits{};  // of that dataset, which it drew from; empty: unknown
-  std::string preparation{};          // preparation_of() its pixels; empty: unknown
-  bool original_files = false;        // its keys of files are those of the user's files
+  std::string dataset{};              // the id of the training's dataset
+  std::vector<std::string> splits{};  // the splits that it trained on; empty: unknown
+  std::string preparation{};          // preparation_of() its recipe; empty: unknown
+  bool original_files = false;        // its file keys are of originals, not of stripped copies
   Unrecorded unrecorded = Unrecorded::none;
   KeySet trained{};
-  KeySet validated{};  // these chose an epoch, a decay or the temperature
-  KeySet reserved{};   // no worker of its job may train on these, whatever its dataset
+  KeySet validated{};  // images that chose an epoch, a weight decay or the temperature
+  KeySet reserved{};   // held-out images: no worker of the job may train on them, in any dataset
 
   bool operator==(const TrainingRecord&) const = default;
 };
 
 struct SeenSources {
-  std::vector<std::string> published{};     // weights of other programs that it began with
+  std::vector<std::string> published{};     // pretrained weights that it started from
   std::vector<TrainingRecord> trainings{};  // oldest first
 
-  // Puts those of the weights that a training began with first.
+  // Prepends `earlier`, the record of the weights that this training started from.
   void inherit(const SeenSources& earlier);
 
   bool operator==(const SeenSources&) const = default;
 };
 
-// Equal if the same file gets the same pixels.
+// A digest of the settings that turn a file into a source's pixels. Equal digests: equal pixels.
 std::string preparation_of(const Recipe& recipe, Decoder decoder);
 
-// Each vector has a flag per source, or is empty.
+// How a training used the sources of a catalogue. Each vector has a flag per source, or is empty.
 struct SourceUse {
   std::vector<bool> trained{}, validated{}, reserved{};
 };
 TrainingRecord record_of(const Catalog& catalog, const SourceUse& use);
 
 Json to_json(const SeenSources& seen);
-// Errc::bad_input begins with `what`.
+// Parses the output of to_json(). The message of Errc::bad_input begins with `what`.
 SeenSources seen_sources_from_json(const Json& json, const std::string& what);
 
-// Looks up the sources of a catalogue. Finds copies of a file or of its pixels, but no other views.
+// Tells whether a model has seen a catalogue's sources. Finds only equal files or equal pixels.
 class SeenCheck {
  public:
-  // Both must outlive it.
+  // `seen` and `catalog` must outlive this object.
   SeenCheck(const SeenSources& seen, const Catalog& catalog);
 
   Answer trained(std::uint32_t source) const;
   bool validated(std::uint32_t source) const;
-  // Of the newest training, which is that of the job.
+  // Whether the newest training, which is the job's, lists `source` as trained on, or as held out.
   Answer trained_in_job(std::uint32_t source) const;
   Answer reserved_by_job(std::uint32_t source) const;
 
-  // Why trained() may answer "cannot tell", and the way out if there is one.
+  // A message that says why trained() may answer `cannot_tell`, with a remedy if there is one.
   std::string doubt() const;
-  // Whether a training prepared pixels otherwise, so that only copies of whole files are found.
+  // Whether a training prepared pixels differently, so that only copies of whole files are found.
   bool compares_only_files() const;
 
  private:
@@ -85,7 +83,7 @@ class SeenCheck {
 
   const SeenSources& seen_;
   const Catalog& catalog_;
-  const TrainingRecord own_;  // of a training on the catalogue, without sources
+  const TrainingRecord own_;  // describes `catalog_` for comparisons; its sets are empty
 };
 
 }  // namespace frag
