@@ -20,19 +20,19 @@ inline constexpr const char* kAutoTile = "auto";
 
 class AskedRecipe {
  public:
-  // Arguments and errors as make_recipe().
+  // Reads the TOML `file`, unless the path is empty; `keys` override it. Errors as make_recipe().
   AskedRecipe(const std::filesystem::path& file, std::vector<KeyText> keys);
-  // Of the text of a file.
+  // Parses the text of a recipe file. Its keys are checked later, by with_tile().
   static AskedRecipe of_toml(std::string_view toml);
 
-  // Whether the file or the keys set this key.
+  // Whether the user has set `key`, in the recipe file or as a separate key.
   bool states(std::string_view key) const;
-  // The same with more keys, which overrule the file but not the other keys.
+  // A copy with `keys` added. They override the recipe file, but not the keys that it already has.
   AskedRecipe with(std::span<const KeyText> keys) const;
   bool has_auto_tile() const;
   // The recipe as if the user had written `tile` for "auto". Errors as make_recipe().
   Recipe with_tile(std::int64_t tile) const;
-  // The same with the default tile.
+  // The recipe with the default tile size in place of "auto".
   Recipe provisional() const { return with_tile(Recipe().tile); }
 
  private:
@@ -41,7 +41,7 @@ class AskedRecipe {
   std::vector<KeyText> keys_;
 };
 
-// The second step of make_recipe(): sets `keys` over `recipe`.
+// Returns `recipe` with `keys` set over it and validated: the second step of make_recipe().
 Recipe with_keys(Recipe recipe, std::span<const KeyText> keys);
 
 }  // namespace frag

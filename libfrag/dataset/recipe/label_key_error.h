@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A fault in one key of the table [labels]. Its message names the key as a recipe file does. A
-// caller that got the key as an option makes its own message from the members.
+// The error for an invalid key of a recipe's table [labels]. Its message names the key as a recipe
+// file does. A caller that got the key as an option makes its own message from the members.
 #pragma once
 
 #include <string>
@@ -11,8 +11,8 @@
 namespace frag {
 
 struct LabelKeyError : Error {
-  // `in_recipe` follows the key in the message. It also follows the option, unless `as_option`
-  // has other words for that.
+  // The message is "labels.NAME IN_RECIPE". `as_option` is the text to print after the option's
+  // name instead, if the key came from the command line; default: `in_recipe`.
   LabelKeyError(const std::string& name, const std::string& in_recipe,
                 const std::string& as_option = "")
       : Error(Errc::usage, "labels." + name + " " + in_recipe),

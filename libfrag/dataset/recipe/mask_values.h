@@ -17,35 +17,35 @@ using MaskColour = std::uint32_t;
 // A number above 255, of a mask with more than 8 bits, is stored with this bit.
 inline constexpr MaskColour kLargeMaskValue = MaskColour{1} << 31;
 inline constexpr MaskColour kTransparent = MaskColour{1} << 24;
-// No class can have these.
+// Stand-ins for mask values that no class can have: negative, fractional, and from 2^31 on.
 inline constexpr MaskColour kNegativeValue = kTransparent + 1, kFractionValue = kTransparent + 2,
                             kHugeValue = kTransparent + 3;
 
 inline constexpr MaskColour mask_value(std::uint32_t number) {
   return number <= 255 ? number * 0x010101 : number | kLargeMaskValue;
 }
-// The inverse; nullopt for colours other than greys.
+// The number that mask_value() has encoded; nullopt if `value` is neither grey nor a large number.
 std::optional<std::uint32_t> number_in_mask(MaskColour value);
-// Whether it is a colour other than a grey.
+// Whether `value` is an RGB colour other than a grey.
 bool is_mask_colour(MaskColour value);
-// As `values` names it: "3", "#80ff00".
+// Formats `value` as the recipe key `values` spells it: "3", "#80ff00", "transparent".
 std::string mask_value_text(MaskColour value);
 
 class MaskValues {
  public:
   MaskValues() = default;
   MaskValues(MaskColour value) : ranges_{{value, value}} {}  // NOLINT(*-explicit-*)
-  // Parts are joined by "+". A range of numbers may lack its end. One of colours, such as
-  // "#c00000-#ff4040", holds for each of red, green and blue. nullopt for any other text.
+  // Parses values and ranges joined by "+"; nullopt if invalid. A range of numbers may be open, as
+  // in "1-". A range of colours, such as "#c00000-#ff4040", bounds each of red, green and blue.
   static std::optional<MaskValues> parse(std::string_view text);
 
   void add(const MaskValues& more);
 
   bool contains(MaskColour value) const;
   bool names_colours() const;
-  // A value that both contain.
+  // One value that is both in this set and in `other`; nullopt if they are disjoint.
   std::optional<MaskColour> shared_with(const MaskValues& other) const;
-  // If it is exactly one number or colour.
+  // The only value, if the set is exactly one number or colour; otherwise nullopt.
   std::optional<MaskColour> single() const;
   std::string text() const;
 

@@ -11,13 +11,14 @@
 
 namespace frag {
 
-// The two steps of read_recipe(), with its errors. `name` is used in messages.
+// The two steps of read_recipe(), with its errors: parse the file, then make a validated Recipe of
+// it. `name` stands for the file in messages.
 TomlValue read_recipe_toml(const std::filesystem::path& path);
 Recipe recipe_from_toml(const TomlValue& file, const std::string& name);
 
-// A file with every key, from which parse_recipe() makes `recipe` again.
+// The TOML text of all keys of `recipe`, from which parse_recipe() makes the same recipe.
 std::string to_toml(const Recipe& recipe);
-// A file with only these keys, which are not checked.
+// The TOML text of a recipe with only the keys of this JSON object, which are not validated.
 std::string keys_to_toml(Json keys);
 
 }  // namespace frag

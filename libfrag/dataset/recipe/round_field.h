@@ -12,11 +12,11 @@
 
 namespace frag {
 
-// Larger images are scans, which have no such field.
+// Images with more pixels are taken for scans, and are not searched for a round field of view.
 inline constexpr std::int64_t kMostFieldPixels = std::int64_t{1} << 26;
 
-// The largest upright box within the field; nullopt if there is none. A field is a bright disc in
-// a dark surround. The image's edges may cut it, and it spans at least 60 % of the shorter one.
+// The largest upright box within the field of view, a bright disc in a dark surround; nullopt if
+// there is none. The image's edges may cut the disc, which spans at least 60 % of the shorter edge.
 std::optional<Box> box_in_round_field(const Image& image);
 
 }  // namespace frag

@@ -11,7 +11,7 @@
 
 namespace frag {
 
-// One bit per cell, or none if nothing is unscanned. `cells` are rows of `columns`.
+// For each of `cells`, in rows of `columns`, whether it is unscanned; empty if no cell is.
 //
 // An area is unscanned if it has at least 64 connected cells with a mean of at most 4, and either
 // touches the image's edge or the rest of the image has a specimen of its own. The cells around it
