@@ -12,7 +12,7 @@
 
 namespace frag {
 
-// One for each source; empty if no group has several sources.
+// For each source, the index of its group's first source; empty if no group has several sources.
 inline std::vector<std::uint32_t> first_sources_of_groups(const SourceTable& sources) {
   std::unordered_map<std::string_view, std::uint32_t> first;
   std::vector<std::uint32_t> numbers(sources.size());

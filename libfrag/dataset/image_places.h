@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The kinds of places to which commands write images, or what stands for them, and the user's
-// record of such places. Every writer calls record_place(), and a withdrawal goes through the
-// record. tests/programs/marked_image_test.py fails if a command writes an image anywhere else.
-//
-// Thread-safe.
+// The user's record of the files and folders ("places") to which commands write images or data
+// derived from them. Every writer calls record_place(), and a withdrawal goes through the record.
+// tests/programs/marked_image_test.py fails if a command writes an image elsewhere. Thread-safe.
 #pragma once
 
 #include <array>
@@ -28,20 +26,21 @@ enum class PlaceKind {
   pictures
 };
 
+// What a withdrawal does with a kind of place. To clear is to delete the withdrawn images there.
 enum class Reach {
   cache,    // every command that learns of a withdrawal, also from a mirror, clears it
   cleared,  // the user's own withdrawal clears it
-  named     // it is the user's to keep, or cannot lose single images, so a withdrawal only names it
+  named     // only reported: the place is the user's to keep, or cannot lose single images
 };
 
 struct KindOfPlace {
   PlaceKind kind;
   Reach reach;
   const char* key;    // in JSON, and the name of its folder in the record
-  const char* words;  // for people, in the plural
+  const char* words;  // the kind's name in messages, in the plural
 };
 
-// In the order of PlaceKind, in which a withdrawal goes through them.
+// One entry per PlaceKind, in the enum's order, which is also the order of a withdrawal.
 inline constexpr std::array<KindOfPlace, 11> kKindsOfPlaces{{
     {PlaceKind::sources, Reach::cache, "sources", "caches of sources"},
     {PlaceKind::features, Reach::cache, "features", "folders of features"},
@@ -63,24 +62,24 @@ constexpr const KindOfPlace& about(PlaceKind kind) {
 struct ImagePlace {
   PlaceKind kind;
   std::filesystem::path path;
-  std::filesystem::path mount_point{};  // when it was recorded; empty if that is unknown
+  std::filesystem::path mount_point{};  // of `path` when it was recorded; empty if unknown
   std::string version{};  // the id of the dataset that its images come from, if that is known
 
-  // Whether it is missing together with its disk or share, so that it may come back.
+  // Whether `path` is missing because its disk or share is not mounted, so that it may come back.
   bool is_away() const;
 };
 
-// Call it before the images go there. False if the user has no home, for pipes and devices, and
-// after a failure, which it tells.
+// Records `path` so that a withdrawal finds it; call this before writing images there. Returns
+// false if the user has no home folder, for pipes and devices, and after a failure, which it logs.
 bool record_place(PlaceKind kind, const std::filesystem::path& path,
                   const std::string& version = "");
 
-// Errc::io.
+// The recorded places of one kind, with the earlier outputs of each, sorted by path. Errc::io.
 std::vector<ImagePlace> recorded_places(PlaceKind kind);
 void forget_place(PlaceKind kind, const std::filesystem::path& path);
 
-// The file of its record; empty if the user has no home. A list of what the place holds may have
-// this name with kListOfPlace added, and goes with it.
+// The file that records the place `path`; empty if the user has no home folder. A list of the
+// place's contents may have this name plus kListOfPlace; forget_place() deletes both files.
 std::filesystem::path record_of_place(PlaceKind kind, const std::filesystem::path& path);
 inline constexpr const char* kListOfPlace = ".jsonl";
 

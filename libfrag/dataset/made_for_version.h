@@ -10,11 +10,11 @@
 
 namespace frag {
 
-// NAME.splits next to the dataset's folder. It has a folder for each earlier version, by id.
+// The path NAME.splits next to the dataset's folder, with a folder for each earlier version, by id.
 std::filesystem::path earlier_versions_of(const std::filesystem::path& dataset);
 
-// Copies those of the files `names` that the dataset has into the folder of its present version.
-// Returns a note for each, to print once it has left the dataset's folder. Errc::io.
+// Copies the dataset's files `names`, if present, to NAME.splits/ID, for its current version's id.
+// Returns a message per file, to print once the file has left the dataset's folder. Errc::io.
 std::vector<std::string> keep_made_for_version(const std::filesystem::path& dataset,
                                                const std::vector<std::string>& names);
 

@@ -11,21 +11,21 @@
 
 namespace frag {
 
-// "0.25 micrometres per pixel".
+// Formats a pixel size with three significant digits, as in "0.25 micrometres per pixel".
 std::string scale_text(double micrometres_per_pixel);
 
-// True if two statements of one pixel size differ by more than rounding, which is 2 %. 0: unknown.
+// True if two pixel sizes differ by more than 2 %, the allowance for rounding. False if one is 0.
 bool scales_disagree(double first, double second);
 
 struct MixedScales {
   std::string finest;  // name of a source with the smallest pixels
-  Notice notice;       // the range, two classes that scale alone tells apart, and the way out
+  Notice notice;       // gives the range, two classes that scale alone tells apart, and a remedy
 };
 
-// Nullopt unless the sources' known pixel sizes differ by more than 10 %.
+// Describes the sources' known pixel sizes if they differ by more than 10 %; otherwise nullopt.
 std::optional<MixedScales> find_mixed_scales(const Catalog& catalog);
 
-// The same as a note; empty if there is nothing to say.
+// The notice "the sources differ in pixel size: ..." if they do by more than 10 %; otherwise empty.
 Notice note_on_scales(const Catalog& catalog);
 
 }  // namespace frag

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a command adds to a dataset gets the dataset's permissions, whatever the umask and the
-// permissions of the images. So a service of another user goes on serving it.
+// Gives new files in a dataset the dataset's permissions, whatever the umask and the permissions of
+// the images, so that a server that runs as another user can still read them.
 #pragma once
 
 #include <filesystem>
@@ -9,11 +9,11 @@
 
 namespace frag {
 
-// Gives a file the permissions of dataset.json, and a folder those of the dataset's folder, with
-// all that it contains. Warns if the dataset's group thereby loses access.
+// Gives the file `path` the permissions of dataset.json. A folder gets those of the dataset's
+// folder, and its contents are treated likewise. Warns if the dataset's Unix group loses access.
 void give_permissions_of(const std::filesystem::path& dataset, const std::filesystem::path& path);
 
-// As write_file_atomic(), for a file of the dataset with that name.
+// Atomically writes the file `name` in the dataset's folder, with the dataset's permissions.
 void write_into_dataset(const std::filesystem::path& dataset, const char* name,
                         std::string_view bytes);
 

@@ -9,7 +9,8 @@
 
 namespace frag {
 
-// A store keeps such a file open, because opening may read and unpack all of it.
+// Whether the file of `source` also holds the previous or the next source. A store keeps such a
+// file open, because opening may read and unpack all of it.
 inline bool shares_its_file(const SourceTable& sources, std::uint32_t source) {
   const std::uint32_t number = sources.file_number(source);
   return (source > 0 && sources.file_number(source - 1) == number) ||

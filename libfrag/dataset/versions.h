@@ -27,34 +27,34 @@ struct History {
   bool has(const std::string& id) const;
 };
 
-// Errc::bad_input if the keys are malformed.
+// Reads the ancestors and withdrawals from the text of a dataset.json. Errc::bad_input if invalid.
 History history_of(const std::string& dataset_json);
-// Adds `history` to a dataset.json that already names the parent.
+// Returns the text `dataset_json`, which already names the parent, with `history` added.
 std::string with_history(const std::string& dataset_json, const History& history);
 
-// NAME.versions next to the dataset's folder. It has a dataset folder for each kept version, by id.
+// The path NAME.versions next to the dataset's folder, with a folder for each kept version, by id.
 std::filesystem::path kept_versions_of(const std::filesystem::path& dataset);
 
-// Call before `dataset` is replaced: keeps it for `days`, as hard links. Tells a note instead if
-// that is not possible. A dataset in place is not kept, because no mirror serves it.
+// Keeps the current version for `days`, as hard links; call this before replacing `dataset`. Only
+// logs a failure. A dataset that reads its images in place is not kept: no mirror serves it.
 void keep_version(const DatasetFolder& dataset, double days);
 
-// When the version `id` of `dataset` ends or has ended; nullopt if there is no record of it.
+// The time at which the kept version `id` expires or has expired; nullopt if there is no record.
 std::optional<std::time_t> end_of_version(const std::filesystem::path& dataset,
                                           const std::string& id);
-// True if that version is kept and has not ended.
+// True if the earlier version `id` of `dataset` is on the disk and has not expired.
 bool is_version_kept(const std::filesystem::path& dataset, const std::string& id);
 
-// The folders of all kept versions, also of unfinished ones and those that have ended; sorted.
+// The folders of all kept versions, including unfinished and expired ones; sorted.
 std::vector<std::filesystem::path> kept_version_folders(const std::filesystem::path& dataset);
 
-// Deletes the versions that have ended. Tells a note if it cannot.
+// Deletes the kept versions of `dataset` that have expired. Only logs a failure.
 void delete_ended_versions(const std::filesystem::path& dataset);
-// Deletes all kept versions. Errc::io.
+// Deletes all kept versions of `dataset`, expired or not. Errc::io.
 void delete_kept_versions(const std::filesystem::path& dataset);
 
-// Deletes the labels in `folder` that its dataset.json does not name, and such files of its store
-// if `is_ours(name)`. Errc::io.
+// Deletes what the dataset.json in `folder` does not list: the file of labels, and those files of
+// the store for which `is_ours(name)` is true. Errc::io.
 void delete_unlisted_files(const std::filesystem::path& folder,
                            const std::function<bool(const std::string&)>& is_ours);
 

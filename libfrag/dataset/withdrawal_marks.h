@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The marks by which withdrawn images are recognised; docs/reference/dataset-format.md defines
-// them. Pure functions.
+// Marks are the digests by which withdrawn images are recognised; docs/reference/dataset-format.md
+// defines them. Pure functions.
 #pragma once
 
 #include <set>
@@ -14,7 +14,7 @@ namespace frag {
 
 using Marks = std::set<std::string>;
 
-// The version of a dataset must no longer be used. Errc::refused.
+// Thrown for a version of a dataset that holds withdrawn images. Its code is Errc::refused.
 class Withdrawn : public Error {
  public:
   explicit Withdrawn(const std::string& message) : Error(Errc::refused, message) {}
@@ -23,13 +23,13 @@ class Withdrawn : public Error {
 // The mark of a stored file's SHA-256, or of a source's digest of pixels.
 std::string withdrawal_mark(const std::string& digest);
 
-// Both marks that would withdraw the source, separated by a space.
+// The withdrawal marks of the source's pixels and of its file, separated by a space.
 std::string marks_of(const Source& source);
 
 // Whether any of `marks`, which are separated by spaces, is withdrawn.
 bool has_any_of(const std::string& marks, const Marks& withdrawn);
 
-// True if the source's file or pixels are marked.
+// True if `withdrawn` has the mark of the source's file or of its pixels.
 bool is_withdrawn(const Source& source, const Marks& withdrawn);
 bool holds_withdrawn(const Catalog& catalog, const Marks& withdrawn);
 

@@ -10,7 +10,7 @@
 
 namespace frag {
 
-// As holds_withdrawn(), for the table in a folder; also true if that is missing or damaged.
+// Whether the dataset in `folder` lists a withdrawn source; also if its table is absent or damaged.
 bool may_hold_withdrawn(const std::filesystem::path& folder, const Marks& withdrawn);
 
 // Deletes the kept versions and kept splits of `dataset` that hold images which its newest version
