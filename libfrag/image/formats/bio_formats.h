@@ -11,7 +11,7 @@
 
 namespace frag {
 
-// "Zeiss CZI" for "a/b.czi"; null if the extension is not that of a vendor format.
+// The name of a file's vendor format by its extension, as "Zeiss CZI" for "a/b.czi"; else null.
 const char* vendor_format_of(std::string_view name);
 
 // Whether only Bio-Formats reads this file, by its extension and its first bytes.
@@ -27,8 +27,8 @@ bool is_part_of_vendor_file(std::string_view name, std::string_view start);
 // Bio-Formats on this machine: the jar in $FRAG_BIOFORMATS, or else bfconvert in $PATH.
 struct BioFormats {
   std::vector<std::string> command;  // starts the converter; empty if it cannot run
-  std::string place;                 // of the jar or the program
-  std::string advice;                // without a command: what to install
+  std::string place;                 // the path of the jar or the program; empty if none is known
+  std::string advice;                // what to install, if `command` is empty
 };
 BioFormats find_bio_formats();
 

@@ -12,8 +12,8 @@ namespace frag {
 
 bool is_bmp(std::string_view start, std::string_view name);
 
-// Errors as Format::open. An edge has at most 2^20 pixels, and a file with run lengths at most
-// 2^16 pixels per byte. Decoders before 3 refuse the format.
+// Opens a BMP file. Errc::bad_input if it is damaged, if an edge exceeds 2^20 pixels, if run
+// lengths give more than 2^16 pixels per byte, or if the decoder's version is below 3.
 Format::Opened open_bmp(const Format& format, HeldFile file);
 
 }  // namespace frag

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Tells a dye from transparency or padding in the sample after the colours. Programs that save an
-// array of four channels call the fourth alpha. Private to libfrag/image.
+// Decides whether the sample after the colours is a fluorescence channel ("dye"), or is alpha or
+// padding. Programs that save four channels call the fourth alpha. Private to libfrag/image.
 #pragma once
 
 #include <cstdint>
@@ -15,11 +15,11 @@ class ExtraSampleTally {
 
   // Adds `count` samples that lie `step` samples apart. `wide`: they have 16 bits, else 8.
   void add(const void* first, bool wide, std::int64_t step, std::int64_t count);
-  // Pixels that are not fully transparent.
+  // The number of added samples above 0, which as alpha would not be fully transparent.
   std::uint64_t visible() const { return total_ - counts_.front(); }
-  // Most visible pixels are less than 90 % opaque, and no value accounts for half of those.
+  // True if most samples above 0 are below 90 % of white, and no one value makes up half of those.
   bool varies_like_dye() const;
-  // No pixel is a quarter opaque.
+  // True if every sample is below a quarter of white, so that as alpha it would hide the image.
   bool hides_all() const;
 
  private:
@@ -27,7 +27,7 @@ class ExtraSampleTally {
   std::uint64_t total_ = 0;
 };
 
-// Errc::bad_input that asks to pick channels of a page with `colours` (1 or 3) and one more sample.
+// Throws Errc::bad_input: the sample after the `colours` (1 or 3) looks like a dye; pick channels.
 [[noreturn]] void throw_extra_channel(int colours);
 
 }  // namespace frag

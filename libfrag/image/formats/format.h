@@ -36,7 +36,7 @@ struct HeldFile {
   Decoder decoder = kNewestDecoder;
 };
 
-// An encoded file in bytes [offset, offset + count) of one on disk.
+// An image file that occupies the bytes [offset, offset + count) of a file on disk.
 struct FilePart {
   std::shared_ptr<const FileReader> file;
   std::uint64_t offset = 0;
@@ -44,13 +44,13 @@ struct FilePart {
   Decoder decoder = kNewestDecoder;
 };
 
-// How libvips reads a format. The options are those of its loader; null if it has none.
+// The libvips loader of a format, and the names of its options; null for an option that it lacks.
 struct VipsLoader {
   const char* operation = nullptr;
   const char* page_option = nullptr;
   const char* level_option = nullptr;  // a file with this option has one page
   const char* subifd_option = nullptr;
-  bool by_region = false;  // other loaders also give regions, but decode the whole image for each
+  bool by_region = false;  // decodes only a requested region; other loaders decode the whole image
 };
 
 struct Format {
@@ -58,18 +58,18 @@ struct Format {
 
   ImageFormat id{};
   const char* name = nullptr;       // "JPEG"
-  const char* extension = nullptr;  // of a stored copy
-  // Other endings of names that make a user expect an image, separated by blanks.
+  const char* extension = nullptr;  // of a dataset's stored copy of such a file
+  // Other extensions of such files, separated by spaces.
   const char* also_named = "";
   // Whether a file with these first bytes and this name has the format; null if no test tells.
   bool (*recognises)(std::string_view start, std::string_view name) = nullptr;
-  // Both throw Errc::bad_input if the header cannot be read. Without `open_part`, a file is loaded
-  // into memory.
+  // Open a file in memory, or one on disk. Both throw Errc::bad_input if the header cannot be read.
+  // If `open_part` is null, a file on disk is loaded into memory for `open`.
   Opened (*open)(const Format& format, HeldFile file) = nullptr;
   Opened (*open_part)(const Format& format, const FilePart& part) = nullptr;
   VipsLoader vips = {};
-  bool is_set = false;  // many small images with their labels
-  // What to do if this machine cannot read the format.
+  bool is_set = false;  // one file holds many small images with their labels, as CIFAR does
+  // The advice in the error message if this installation cannot read the format.
   const char* way_out = "use Debian's package libvips42";
 };
 

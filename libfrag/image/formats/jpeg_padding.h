@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Some cameras put zeros before the restart markers of a JPEG file. libjpeg then warns as it does
-// for damage. Private to libfrag/image. Thread-safe.
+// Removes the zeros that some cameras put before the restart markers of a JPEG file, about which
+// libjpeg warns as it does about damage. Private to libfrag/image. Thread-safe.
 #pragma once
 
 #include <optional>
@@ -10,8 +10,8 @@
 
 namespace frag {
 
-// A baseline JPEG file without the zeros between its coded blocks and its restart markers. nullopt
-// for other files, and if blocks before such zeros are damaged.
+// Returns `jpeg` without the zeros between its coded blocks and its restart markers. nullopt unless
+// it is a baseline JPEG with restart intervals, or if blocks before such zeros are damaged.
 std::optional<std::string> without_restart_padding(std::string_view jpeg);
 
 }  // namespace frag

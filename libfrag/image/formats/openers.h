@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Openers of the formats that libvips reads, but not rightly by itself. Decoder 1 takes what
-// libvips gives; from decoder 3 on, libtiff reads TIFF files. Errors as Format::open. Private to
-// libfrag/image.
+// Opens the formats that libvips alone would misread. Decoder 1 takes what libvips gives; from
+// decoder 3 on, libtiff reads TIFF files. Errors as Format::open. Private to libfrag/image.
 #pragma once
 
 #include "libfrag/image/formats/format.h"

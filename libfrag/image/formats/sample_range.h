@@ -13,13 +13,13 @@ namespace frag {
 struct SampleRange {
   double low = 0, high = 0;
 
-  // Linear from 0 at `low` to 65535 at `high`, rounded and clipped. NaN is 0.
+  // Maps `value` linearly to 0 at `low` and 65535 at `high`, rounded and clipped. NaN gives 0.
   std::uint16_t level(double value) const;
 };
 
-// Finds the range of all samples of an image: from the least to the greatest, but at most 8 times
-// the span between the percentiles 0.1 and 99.9 beyond these, so that a hot pixel leaves levels
-// for the rest. NaN and magnitudes from 1e38 on mark missing data and do not count.
+// Finds the range of an image's samples, from minimum to maximum. So that a hot pixel leaves levels
+// for the rest, it extends beyond the percentiles 0.1 and 99.9 by at most 8 times the span between
+// them. NaN and magnitudes from 1e38 on mark missing data and are ignored.
 class RangeFinder {
  public:
   // `count`: how many samples will be added. Percentiles come from about 65,536 of them.

@@ -10,13 +10,13 @@
 
 namespace frag {
 
-// Whether the image in this file is of such a format, so that the file cannot be copied alone.
+// Whether `image` is MRXS, VSI, OIF, VMS, VMU or DICOM, whose main file cannot be copied alone.
 bool has_several_files(const std::filesystem::path& image);
 
-// Its other files that exist, sorted. Errc::io.
+// The other existing files that belong to the image whose main file is `image`, sorted. Errc::io.
 std::vector<std::filesystem::path> other_files_of(const std::filesystem::path& image);
 
-// Whether the file lies in the folder that belongs to one of `names`, which are sorted.
+// Whether the file `name` lies in the data folder of an MRXS, VSI or OIF file in sorted `names`.
 bool is_in_folder_of_image(const std::string& name, std::span<const std::string> names);
 
 }  // namespace frag

@@ -14,8 +14,8 @@
 
 namespace frag {
 
-// Interleaved samples of TiffDirectory::sample_bytes() each, in native byte order. YCbCr has become
-// RGB.
+// A decoded tile or strip: interleaved samples of TiffDirectory::sample_bytes() each, in native
+// byte order. YCbCr is converted to RGB.
 struct TiffBlock {
   TiffBlock(std::int64_t columns, std::int64_t rows, const TiffDirectory& directory)
       : width(columns),
@@ -29,31 +29,31 @@ struct TiffBlock {
 
   std::int64_t width, height, pixel_bytes;
   std::vector<std::uint8_t> bytes;
-  bool doubtful = false;  // see ImageFile
+  bool doubtful = false;  // its JPEG data had extra bytes, so it may be damaged
 };
 
 // The compressed bytes of a block. Errc::bad_input if they lie beyond the end of the file.
 std::string stream_of(const TiffHandle& handle, std::uint32_t number);
-// What all blocks of JPEG share; may be empty.
+// The JPEG tables that all tiles or strips of the directory share; empty if there are none.
 std::string_view jpeg_tables(const TiffHandle& handle, const TiffDirectory& directory);
 
-// The pixels of the image in a block. Blocks are counted by columns, then rows, then planes.
+// The box of the image that block `number` covers. Blocks count across, then down, then by plane.
 Box block_area(const TiffDirectory& directory, std::int64_t number);
 
-// Returns at least the pixels of block_area(). `handle` is at `directory`, which is readable.
-// Errors as TiffHandle::require(); the handle is then of no more use.
+// Decodes tile or strip `number`, which may be larger than its block_area(). `handle` must be at
+// `directory`, which must be readable. Errors as TiffHandle::require(); discard the handle then.
 TiffBlock decode_block(const TiffHandle& handle, const TiffDirectory& directory,
                        std::int64_t number);
 
-// Errc::bad_input if a block lies beyond the end of the file.
+// Throws Errc::bad_input if any tile or strip of the directory lies beyond the end of the file.
 void require_all_blocks(const TiffHandle& handle, const TiffDirectory& directory);
 
-// Each decodes one stream, which may be smaller than a block. Errc::bad_input if it cannot.
+// Decode one compressed tile or strip, which may be smaller than a block. Errc::bad_input.
 TiffBlock decode_jpeg_block(std::string_view tables, std::string_view stream,
                             const TiffDirectory& directory);
 TiffBlock decode_jpeg2000_block(std::string_view stream, const TiffDirectory& directory);
 
-// Errc::bad_input unless a stream of this shape can be a block of the directory.
+// Throws Errc::bad_input unless a stream of this shape fits a tile or strip of the directory.
 void require_block_shape(const TiffDirectory& directory, std::int64_t width, std::int64_t height,
                          std::int64_t samples);
 

@@ -24,17 +24,17 @@ class TiffBlockReader {
   explicit TiffBlockReader(TiffBytes bytes) : bytes_(std::move(bytes)) {}
 
   const TiffBytes& bytes() const { return bytes_; }
-  // True if a block so far had extra bytes after its JPEG data.
+  // True if a block decoded so far had extra bytes after its JPEG data, and so may be damaged.
   bool doubtful() const { return doubtful_; }
 
-  // As describe_directory(), decode_block() and require_all_blocks(). `keep`: the block is likely
-  // to be needed again.
+  // Call describe_directory(), decode_block() and require_all_blocks() with a pooled handle. With
+  // `keep`, the decoded block is cached for later reads.
   TiffDirectory describe(std::uint64_t offset);
   Block block(const TiffDirectory& directory, std::int64_t number, bool keep);
   void require_complete(const TiffDirectory& directory);
 
  private:
-  using Key = std::pair<std::uint64_t, std::int64_t>;  // directory and block
+  using Key = std::pair<std::uint64_t, std::int64_t>;  // directory's offset, block's number
   using Recent = std::list<std::pair<Key, Block>>;
 
   std::unique_ptr<TiffHandle> take(std::uint64_t offset);
@@ -44,7 +44,7 @@ class TiffBlockReader {
 
   const TiffBytes bytes_;
   std::atomic<bool> doubtful_ = false;
-  // Guarded by mutex_; the most recently used ones are last.
+  // Guards the members below. In `handles_` and `recent_`, the most recently used entry is last.
   std::mutex mutex_;
   std::vector<std::unique_ptr<TiffHandle>> handles_;
   Recent recent_;

@@ -41,21 +41,21 @@ struct TiffDirectory {
   ScaleHints scale;
 
   TiffCodec codec() const;
-  // Of a decoded sample: 1, 2, 4 or 8.
+  // The bytes per decoded sample: 1, 2, 4 or 8.
   int sample_bytes() const { return bits <= 8 ? 1 : bits <= 16 ? 2 : bits <= 32 ? 4 : 8; }
   int block_samples() const { return planes ? 1 : samples; }
   std::int64_t blocks_across() const { return (width + block_width - 1) / block_width; }
   std::int64_t blocks_per_plane() const {
     return blocks_across() * ((height + block_height - 1) / block_height);
   }
-  // "floating-point numbers", ... for samples without a fixed white; else null.
+  // The name of the sample type if it has no fixed white, such as "signed integers"; else null.
   const char* unbounded() const;
 };
 
-// Errors as TiffHandle::require().
+// Reads the tags of the directory that `handle` has open. Errors as TiffHandle::require().
 TiffDirectory describe_directory(const TiffHandle& handle);
 
-// Errc::bad_input, with the name of what cannot be read and a remedy.
+// Throws Errc::bad_input, with a remedy, for unsupported compression, colours, samples or sizes.
 void require_readable(const TiffDirectory& directory);
 
 // True if the palette only says how a viewer shows one channel, so that the indices are the image.

@@ -8,8 +8,8 @@
 
 namespace frag {
 
-// Returns a page for each directory, or one for a pyramid. Errc::bad_input if the first directory
-// cannot be read, or if there are more than 2^20; also Errc::io.
+// Opens a TIFF file with a page per directory, or one page for a pyramid. Errc::bad_input if the
+// first directory cannot be read, or if there are more than 2^20; also Errc::io.
 Format::Opened open_tiff_directories(TiffBytes bytes, Decoder decoder);
 
 }  // namespace frag

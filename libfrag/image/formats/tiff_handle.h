@@ -29,16 +29,16 @@ struct TiffBytes {
   bool holds(std::uint64_t at, std::uint64_t count) const {
     return at <= size && count <= size - at;
   }
-  // The file must hold these bytes.
+  // Copies `count` bytes from offset `at` to `out`. holds(at, count) must be true.
   void copy(std::uint64_t at, std::uint64_t count, char* out) const;
 };
 
-// Errc::bad_input for a file that breaks the rules of TIFF.
+// Throws Errc::bad_input, which says that the TIFF file is truncated or damaged, and `why`.
 [[noreturn]] void throw_damaged_tiff(const std::string& why);
-// Errc::bad_input for a file that may be intact: "a TIFF file with WHAT, which frag cannot read".
+// Throws Errc::bad_input for an unsupported file: "a TIFF file with WHAT, which frag cannot read".
 [[noreturn]] void throw_unread_tiff(const std::string& what);
 
-// Belongs to one thread at a time.
+// A libtiff handle that is open at one directory. One thread at a time.
 class TiffHandle {
  public:
   // `bytes` must outlive this object. `directory` is an offset in the file. Errors as require().
@@ -58,8 +58,8 @@ class TiffHandle {
   }
   std::string text(std::uint32_t tag) const;
 
-  // Call after libtiff. Throws if it failed or reported an error: Errc::io after a disk error, else
-  // Errc::bad_input.
+  // Checks a call of libtiff. Throws unless it `succeeded` and libtiff has reported no error:
+  // Errc::io after a disk error, else Errc::bad_input.
   void require(bool succeeded) const;
 
  private:
@@ -70,7 +70,7 @@ class TiffHandle {
   const TiffBytes& bytes_;
   const std::uint64_t directory_;
   std::uint64_t at_ = 0;
-  std::string complaint_;  // the first one
+  std::string complaint_;  // libtiff's first error message
   std::exception_ptr disk_error_;
   std::unique_ptr<TIFF, void (*)(TIFF*)> tiff_{nullptr, TIFFClose};
 };

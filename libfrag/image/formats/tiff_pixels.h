@@ -21,20 +21,20 @@ inline constexpr const char* kShownInverted =
 
 class TiffPixels {
  public:
-  // `levels` have the same samples, largest first. `blocks` must outlive this object.
-  // `in_stack_format`: see has_display_colour(). Errors as require_readable().
+  // `levels` are a pyramid's directories, largest first, with equal samples. `blocks` must outlive
+  // this object. `in_stack_format`: an ImageJ or OME file. Errors as require_readable().
   TiffPixels(TiffBlockReader& blocks, std::vector<TiffDirectory> levels, bool in_stack_format);
 
-  // Without what only other tags tell: the pixel size and the data bar.
+  // The page's size, levels and channels. The caller adds the pixel size and the data bar.
   PageInfo info() const;
   const TiffDirectory& base() const { return levels_.front(); }
-  // As PagedFile::read(). A picked sample is returned as stored, without palette or transparency.
+  // Decodes `box` as PagedFile::read() does. A picked channel ignores palette and transparency.
   Image read(const ReadOptions& options, const Box& box) const;
-  // All samples, with the numbers that the file stores.
+  // All channels in `box` of the pyramid level `level`, with the unscaled values of the file.
   LevelBlock read_stored(int level, const Box& box) const;
 
  private:
-  // One sample of the rows that convert_row() gets.
+  // One channel of the rows for convert_row(): a stored sample, and its look-up table or range.
   struct Strand {
     int sample = 0;
     const std::vector<std::uint16_t>* table = nullptr;
@@ -45,9 +45,9 @@ class TiffPixels {
     std::vector<Strand> strands;
     SampleKind kind;
     ReadOptions options;
-    bool direct = false;  // the rows of a block are those that convert_row() needs
-    bool keep = false;
-    Box box;  // in the stored image
+    bool direct = false;  // the rows of a block go to convert_row() as they are
+    bool keep = false;    // cache the decoded blocks
+    Box box;              // in the stored image, before its orientation is applied
   };
 
   std::uint16_t white() const;
@@ -68,7 +68,7 @@ class TiffPixels {
   bool indexed_ = false;
   std::vector<std::uint16_t> inversion_;  // for files whose 0 is white
 
-  // Found on the first read, from the whole image, so that all regions agree.
+  // Guards the members below. The first read finds them in the whole image, so all regions agree.
   mutable std::mutex mutex_;
   mutable std::vector<std::optional<SampleRange>> ranges_;
   mutable std::optional<bool> has_dye_;

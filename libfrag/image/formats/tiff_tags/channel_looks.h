@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How a TIFF file wants its channels to be shown, by OME-XML, ImageJ's metadata or QPTIFF. This
-// changes neither pixels nor the names by which channels are picked. Pure function.
+// Reads the display colours and labels of a TIFF file's channels from OME-XML, ImageJ or QPTIFF
+// metadata. They affect neither pixels nor the names by which channels are picked. Pure function.
 #pragma once
 
 #include <optional>
@@ -14,11 +14,11 @@
 namespace frag {
 
 struct ChannelLook {
-  std::string label{};  // ImageJ's; often it is only the name of a file
+  std::string label{};  // from ImageJ's metadata; often only the name of a file
   std::optional<Colour> colour{};
 };
 
-// One for each of the first `channels`. What a damaged file does not say stays empty.
+// The label and display colour of each of the first `channels`; empty where the file gives none.
 std::vector<ChannelLook> looks_of_channels(TiffTags tags, std::size_t channels);
 
 }  // namespace frag

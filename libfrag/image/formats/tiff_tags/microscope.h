@@ -15,12 +15,12 @@ inline constexpr std::uint64_t kOlympusSisTag = 33560;
 
 struct MicroscopeNotes {
   double micrometres_per_pixel = 0;  // 0: unknown, or not equal in both directions
-  std::int64_t data_bar = 0;         // rows at the bottom, fewer than the image has; -1: not stated
-  bool is_oblong = false;            // the directions differ
+  std::int64_t data_bar = 0;         // rows of the text bar, below the height; -1: not stated
+  bool is_oblong = false;            // the pixels are not square
 };
 
-// Reads the first 16 MiB of each tag, and at most 256 records of Olympus SIS. Never fails: what
-// cannot be understood is unknown.
+// Reads the pixel size and the data bar from the vendors' tags: 16 MiB of each, and 256 records of
+// Olympus SIS, at most. Never fails: what cannot be understood is unknown.
 MicroscopeNotes read_microscope(const TiffTags& tags, const std::vector<TiffTag>& directory);
 
 }  // namespace frag
