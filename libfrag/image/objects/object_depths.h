@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a network of objects learns of each pixel: its class, and its depth. That is its distance
-// from the border of its object, as a share of the largest in that object. Pure functions.
+// The training target of a network of objects: each pixel's class and depth. The depth is the
+// distance to the object's border, divided by the largest one in that object. Pure functions.
 #pragma once
 
 #include <cstddef>
@@ -11,14 +11,15 @@
 
 namespace frag {
 
-// Both share the byte of a mask, so that fragments, batches and workers need no second plane: it is
-// class * kDepthCodes + round(depth * (kDepthCodes - 1)), or kUnlabelled.
+// Class and depth share a mask's byte, so that fragments, batches and workers need no second plane.
+// The byte is class * kDepthCodes + round(depth * (kDepthCodes - 1)), or kUnlabelled.
 inline constexpr int kDepthCodes = 16;
 inline constexpr std::size_t kMostClassesOfObjects = kUnlabelled / kDepthCodes;
-// Of the box around an object that is learned.
+// The longest edge, in pixels, that the bounding box of an object may have for training.
 inline constexpr std::int64_t kLongestLearnedObject = 4096;
 
-// `mask` has at most kMostClassesOfObjects. The edge of the image is no border.
+// Returns `mask` with each pixel's depth in its object coded into the byte (see kDepthCodes).
+// `mask` has at most kMostClassesOfObjects classes. The image's edge is no border of an object.
 LabelImage with_depths(LabelImage mask, const ObjectMap& objects);
 
 }  // namespace frag

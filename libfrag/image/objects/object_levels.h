@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The levels of an image within its objects, and in a ring around each. Pure function.
+// Measures an image's intensities ("levels") in its objects and in a ring around each. Pure.
 #pragma once
 
 #include <cstdint>
@@ -12,31 +12,31 @@
 
 namespace frag {
 
-// A ring has the pixels that are nearer to its object than to any other, from more than kGapOfRing
-// to kGapOfRing + its width. The gap keeps the object's blur out of it.
+// In pixels. An object's ring has the pixels that are nearer to it than to any other, at a distance
+// above kGapOfRing and up to kGapOfRing + the ring's width. The gap keeps the object's blur out.
 inline constexpr int kGapOfRing = 1, kUsualRing = 3, kWidestRing = 32;
 
-// Of one object in one channel.
+// The intensities of one object in one channel.
 struct ObjectLevels {
   double sum = 0;
-  double ring = 0;       // its mean; NaN without pixels
-  double saturated = 0;  // the share of the object's pixels
+  double ring = 0;       // the mean in the ring around the object; NaN if the ring is empty
+  double saturated = 0;  // the fraction of the object's pixels that are saturated
 };
 
 struct LevelSource {
   std::function<LevelBlock(const Box&)> read;
   std::size_t channels = 0;
-  std::size_t recorded = channels;     // the first ones, which can be saturated
+  std::size_t recorded = channels;     // only this many first channels can be saturated
   Box part = {0, 0, 1024, 1024};       // the size of the boxes to read
   const LabelImage* region = nullptr;  // 0 for the pixels that a ring may have; null: all
-  int ring = kUsualRing;               // its width
-  // The objects fill the image, so only those of its own class end the ring of each.
+  int ring = kUsualRing;               // the width of a ring, in pixels
+  // Whether a ring ends only at objects of its own class, for maps that objects fill entirely.
   bool by_class = false;
 };
 
-// [objects, channels]. Saturated pixels have the highest level of their channel in all objects.
-// That level must be the limit of a usual camera, or a plateau: far more pixels have it than the
-// next lower one, in an image that has noise elsewhere.
+// Measures each object in each channel, as [objects, channels]. A pixel is saturated if it has its
+// channel's highest level in all objects, and that level is a common camera's limit or a plateau:
+// far more pixels have it than the next lower one, in an image that has noise elsewhere.
 std::vector<ObjectLevels> measure_levels(const ObjectMap& objects, const LevelSource& source);
 
 }  // namespace frag

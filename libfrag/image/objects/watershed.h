@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Separates the objects of a map that touch, by a watershed from the summits of a relief (Meyer
-// 1994). docs/reference/objects.md has the rules. Pure function.
+// Separates touching objects in a class map, by a watershed from the peaks ("summits") of a height
+// map (Meyer 1994). docs/reference/objects.md has the rules. Pure function.
 #pragma once
 
 #include <cstdint>
@@ -12,19 +12,20 @@
 
 namespace frag {
 
-// A map of depths has the levels from 0 to this.
+// A map of depths runs from 0 at an object's border to this value at its innermost pixel.
 inline constexpr int kFullDepth = 100;
 
 struct Separation {
-  PerLabel<bool> classes{};  // that consist of objects
-  // The relief. Null: the smoothed distance from the other classes, in pixels.
+  PerLabel<bool> classes{};  // flags the classes that are separated into objects
+  // The height map, 0 to kFullDepth. Null: the smoothed distance from other classes, in pixels.
   const LabelImage* depths = nullptr;
-  // A summit has at least the first height, and stands the second above the saddle to a higher one.
+  // A peak seeds an object if it has `least_height` and stands `prominence` above the saddle to any
+  // higher peak. Both are fractions of kFullDepth with `depths`, else pixels.
   double least_height = 0, prominence = 1;
   double least_area = 0;  // of an object, in pixels
 
-  // The map is separated in squares of this edge, and each owns the objects whose summits it has.
-  // It looks beyond its edges, further and further until these objects are whole.
+  // In pixels. The map is processed in squares of `edge`; each owns the objects whose peaks it has.
+  // Its margin doubles from `first_margin` up to `last_margin` until these objects are whole.
   std::int64_t edge = 2048, first_margin = 128, last_margin = 1024;
   // Calls work(i) for each of `count` squares. It may do so on several threads.
   void (*for_each)(std::size_t count, const std::function<void(std::size_t)>& work) =
@@ -34,8 +35,8 @@ struct Separation {
 };
 
 struct SeparatedObjects {
-  ObjectMap objects;       // by rows, each with the class of most of its pixels
-  std::vector<Box> cut{};  // the summits of those that even the last margin did not hold
+  ObjectMap objects;       // numbered by rows, each with the class of most of its pixels
+  std::vector<Box> cut{};  // the peaks of the objects that even the last margin cut off
 };
 
 SeparatedObjects separate_objects(const LabelImage& map, const Separation& how);
