@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Enlarges images as most pretrained networks saw them. Pure; thread-safe.
+// Bicubic resizing, which most pretrained networks were trained with. Pure; thread-safe.
 #pragma once
 
 #include <cstdint>
@@ -9,8 +9,8 @@
 
 namespace frag {
 
-// Edges that shrink are averaged as by resize_area(). Those that grow are then interpolated by
-// Catmull-Rom splines, as Pillow's BICUBIC does; OpenCV's INTER_CUBIC has another kernel.
+// Resizes `image`. An axis that shrinks is averaged as by resize_area(). One that grows is then
+// interpolated by Catmull-Rom splines, as by Pillow's BICUBIC; OpenCV's INTER_CUBIC differs.
 Image resize_bicubic(const Image& image, std::int64_t width, std::int64_t height);
 
 }  // namespace frag

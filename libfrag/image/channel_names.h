@@ -11,11 +11,12 @@
 
 namespace frag {
 
-// Joined files are named by their marks, without the signs of _GFP, DAPI\. or _w1[0-9A-F-]{36}.
+// The channel name for the pattern that selects a channel's file: "_GFP" gives "GFP", "DAPI\."
+// gives "DAPI", and "_w1[0-9A-F-]{36}" gives "w1".
 std::string name_of_mark(std::string name);
 
-// All channels of a page, in the order in which they are picked. They are ch0, ch1 and so on,
-// unless each has a name of its own. Errors as ImageFile::info().
+// The names of a page's channels, in the order in which they are picked: red, green and blue for
+// RGB, else the file's names if all differ, else ch0, ch1 and so on. Errors as ImageFile::info().
 std::vector<std::string> names_of_channels(const ImageFile& file, std::uint32_t page);
 
 }  // namespace frag

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the version of a dataset's decoder means outside the readers of formats. A stored dataset
-// and its models keep their pixels, so each later improvement is a trait that they lack.
+// How the version of a dataset's decoder affects code outside the format readers. A stored dataset
+// and its models must keep their pixels, so each later improvement is a trait that they lack.
 #pragma once
 
 #include "libfrag/image/page.h"
@@ -11,9 +11,9 @@ namespace frag {
 struct DecoderTraits {
   bool corrects_in_16_bits;  // contrast is corrected before samples are reduced to 8 bits
   bool keeps_grey;           // contrast is corrected before grey becomes three equal channels
-  bool cuts_data_bar;        // of a microscope, if the file states its height
-  bool stated_scale_wins;    // the pixel size of a recipe or table counts instead of the file's
-  bool scales_by_region;     // from the nearest finer level, without decoding the whole image
+  bool cuts_data_bar;        // a microscope's text bar is cropped if the file states its height
+  bool stated_scale_wins;    // the pixel size of a recipe or table overrides the file's
+  bool scales_by_region;     // resizing reads regions of the nearest finer level, not the image
   bool skips_unscanned;      // black areas of a bright slide are background
   bool reads_mask_pages;     // a mask may have indices, and a page for each slice or each class
 };

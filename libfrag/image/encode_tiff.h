@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Makes a TIFF file of samples in memory, so that an array is read as any file is. Any thread.
+// Encodes an array of pixels as a TIFF file in memory, so that it is read like a file. Any thread.
 #pragma once
 
 #include <string>
@@ -9,9 +9,9 @@
 
 namespace frag {
 
-// Not compressed. One channel is grey, three are RGB, and any other number are the unnamed channels
-// of an OME-TIFF. Errc::bad_input unless there are 1 to 16 channels of 8 or 16 bits, at most
-// kMaxPixels pixels, and as many bytes as that shape has. A pixel size of 0 is not stated.
+// Returns the bytes of an uncompressed TIFF: grey for one channel, RGB for three, else an OME-TIFF
+// with unnamed channels. A pixel size of 0 is left out. Errc::bad_input unless there are 1 to 16
+// channels of 8 or 16 bits, at most kMaxPixels pixels, and as many bytes as that shape needs.
 std::string encode_tiff(const Pixels& pixels, double micrometres_per_pixel = 0);
 
 }  // namespace frag

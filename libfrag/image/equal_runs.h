@@ -10,8 +10,8 @@
 
 namespace frag {
 
-// The first place after `from` that has another number, or `count`. Slides have billions of equal
-// pixels, so it compares eight bytes at a time.
+// The first index after `from` whose number differs from numbers[from], or `count`. Slides have
+// billions of equal pixels, so it compares eight bytes at a time.
 template <class Number>
 std::int64_t end_of_equals(const Number* numbers, std::int64_t from, std::int64_t count) {
   static_assert(std::endian::native == std::endian::little);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads the values of an image as ImageJ measures them, on the pixels of a map. Nothing of the
-// preparation for a network applies to them. An object belongs to one thread.
+// Reads the intensities ("levels") of an image as ImageJ measures them, on the pixel grid of a
+// class map. No preprocessing for a network applies to them. An object belongs to one thread.
 #pragma once
 
 #include <array>
@@ -14,7 +14,7 @@
 
 namespace frag {
 
-// The optical densities that a brightfield image in colour has after its own channels.
+// The stains whose optical densities follow the RGB channels of a brightfield image.
 inline constexpr std::array kStainNames{"haematoxylin", "eosin", "dab"};
 
 class FileLevels {
@@ -23,26 +23,26 @@ class FileLevels {
     ImageFile file;
     std::uint32_t number = 0;
   };
-  // The part of the pages that the map shows, and the size of that map.
+  // The pyramid level and the box of the pages that the map covers, and the map's size in pixels.
   struct View {
     int level = 0;
     Box box;
     std::int64_t width = 0, height = 0;
   };
 
-  // One page gives all its channels, except an opacity that hides nothing. Of several, each gives
-  // one: in colour, its brightest. `names` are used if they are as many as the channels. Errors as
-  // ImageFile::read_stored().
+  // A single page gives all its channels, except a fully opaque alpha. Several pages give one
+  // channel each; a colour page gives the maximum of red, green and blue. `names` are used if there
+  // is one per channel and the image is not RGB. Errors as ImageFile::read_stored().
   FileLevels(std::vector<Page> pages, std::vector<std::string> names, const View& view);
 
   const std::vector<std::string>& names() const { return names_; }
-  // The channels that a camera has recorded, which come before any densities.
+  // The number of channels that the camera recorded. Any computed stain densities follow them.
   std::size_t recorded() const { return names_.size() - (white_ > 0 ? kStainNames.size() : 0); }
   int bits() const { return bits_; }
-  // The size of the boxes that are best read at once.
+  // The width and height, in pixels of the map, of the boxes that read() handles best.
   Box part() const;
 
-  // `box` is in pixels of the map. If that is scaled, each has the mean of the area that it covers.
+  // The intensities in `box`, in pixels of the map. A scaled pixel is the mean of its area.
   LevelBlock read(const Box& box);
 
  private:
@@ -56,7 +56,7 @@ class FileLevels {
   std::vector<std::vector<Image>> decoded_;  // by page, of formats that are decoded as a whole
   int bits_ = 8;
   bool drops_opacity_ = false;
-  double white_ = 0;  // 0: it has no densities
+  double white_ = 0;  // the intensity of white, for stain densities; 0: none are computed
 };
 
 }  // namespace frag

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Images of one object on a plain ground, such as a cell or plankton: that ground can stand in for
-// what lies beyond their edges. Pure functions; thread-safe.
+// Pads and rotates images of one object on a plain background ("ground"), such as a cell or
+// plankton. The background stands in for what lies beyond the edges. Pure functions; thread-safe.
 #pragma once
 
 #include "libfrag/image/geometry/angle.h"
@@ -9,14 +9,14 @@
 
 namespace frag {
 
-// The image in the middle of a square of its longer edge; an odd pixel goes right or below. Each
-// channel of the rest has the ground's level: the lower median of the outermost pixels.
+// Centres the image in a square of its longer edge; an odd pixel of padding goes right or below.
+// The padding has the background's level: in each channel, the lower median of the border pixels.
 Image padded_to_square(const Image& image);
 
-// Rotated about its centre, in the same size. The ground fills the corners.
+// Rotates the image about its centre and keeps its size. The background's level fills the corners.
 Image turned_on_ground(const Image& image, const Angle& angle);
 
-// Whether most of the outermost pixels have nearly the ground's level, compared with the object.
+// Whether 75 % of the border pixels are near their median, within 5 % of each channel's contrast.
 bool has_plain_ground(const Image& image);
 
 }  // namespace frag

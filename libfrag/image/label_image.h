@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// An image with a class number per pixel: a mask or a predicted map. It is held as runs of equal
-// numbers, so that a slide's fits into memory and any part of it can be read at once. Threads may
-// read it, or set different tiles, at the same time.
+// An image with a class number per pixel: a mask or a predicted map. It is run-length encoded in
+// tiles, so that a slide's map fits into memory and any part of it can be read directly. Threads
+// may read it, or set different tiles, at the same time.
 #pragma once
 
 #include <algorithm>
@@ -20,7 +20,7 @@
 
 namespace frag {
 
-// A value for each number that a pixel can have.
+// An array with a value for each class number, including kUnlabelled.
 template <class Value>
 using PerLabel = std::array<Value, kUnlabelled + 1>;
 
@@ -28,15 +28,14 @@ class LabelImage {
  public:
   static constexpr std::int64_t kTile = 512;
 
-  // Its pixels can be read once set() or add_row() has given them.
+  // An image without pixels yet. They can be read once set() or add_row() has given them.
   LabelImage(std::int64_t width, std::int64_t height);
 
-  // The file of a mask, as docs/reference/dataset-format.md describes it. Equal pixels give equal
-  // bytes on every machine.
+  // The bytes of a mask file (docs/reference/dataset-format.md), equal on every machine.
   std::string bytes() const;
-  // Errc::bad_input unless the runs cover exactly an image of that size.
+  // Parses the output of bytes(). Errc::bad_input unless the runs cover exactly this size.
   static LabelImage from_bytes(std::string_view bytes, std::int64_t width, std::int64_t height);
-  // The same if other bytes follow, which remain in `bytes`.
+  // Parses one image from the start of `bytes`, and leaves the rest in `bytes`. Errc::bad_input.
   static LabelImage take_from(std::string_view& bytes, std::int64_t width, std::int64_t height);
   static LabelImage filled(std::int64_t width, std::int64_t height, std::uint8_t number);
 
@@ -44,27 +43,27 @@ class LabelImage {
   std::int64_t height() const { return height_; }
   std::size_t tiles() const { return runs_.size(); }
   std::size_t tiles_per_row() const { return static_cast<std::size_t>((width_ - 1) / kTile + 1); }
-  // Tiles count row by row; the last ones end with the image.
+  // The pixels that `tile` covers. Tiles count row by row, and are clipped at the image's edges.
   Box box_of(std::size_t tile) const;
   std::size_t memory() const;
 
-  // `numbers` is grey, of the tile's size.
+  // Sets one tile from `numbers`, an 8-bit grey image of class numbers with the tile's size.
   void set(std::size_t tile, const Image& numbers);
-  // The same from an image that is one tile.
+  // Sets one tile from `numbers`, which has exactly the tile's size.
   void set(std::size_t tile, LabelImage numbers) { runs_[tile] = std::move(numbers.runs_.at(0)); }
-  // Instead of set(), for the rows from the top to the bottom. `numbers` has width() of them.
+  // Sets row `y` from width() class numbers. Add rows from top to bottom; do not mix with set().
   void add_row(std::int64_t y, const std::uint8_t* numbers);
-  // Different numbers that occur must stay different.
+  // Replaces each class number n by numbers[n]. Different numbers that occur must stay different.
   void renumber(const PerLabel<std::uint8_t>& numbers);
 
-  // How many pixels have each number.
+  // The number of pixels of each class number.
   PerLabel<std::uint64_t> areas() const;
-  // False if no tile that `box` touches has one of these numbers.
+  // Whether a tile that `box` touches has a class that `numbers` flags; `box` itself may have none.
   bool may_have(const Box& box, const PerLabel<bool>& numbers) const;
   Image part(const Box& box) const;
-  // The class at the centre of each pixel of an image of that size.
+  // The class numbers as a grey image of the given size, by nearest-neighbour resizing.
   Image resized(std::int64_t width, std::int64_t height) const;
-  // A part of such an image.
+  // The part `box` of the image after nearest-neighbour resizing to `width` by `height`.
   Image resized(std::int64_t width, std::int64_t height, const Box& box) const;
 
  private:
@@ -82,7 +81,7 @@ class LabelImage {
 void for_each_row(const LabelImage& labels,
                   const std::function<void(std::int64_t, const std::uint8_t*)>& visit);
 
-// LabelImage::resized() for a grey image of class numbers.
+// Resizes a grey image of class numbers by nearest neighbour, as LabelImage::resized() does.
 Image resize_labels(const Image& numbers, std::int64_t width, std::int64_t height);
 
 }  // namespace frag

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A box of an image with the values that are measured: of any type, in any number of channels, and
-// neither scaled nor inverted. Plain data.
+// The intensities ("levels") of a box of an image, for measuring: of any sample type, in any number
+// of channels, and neither scaled nor inverted. Plain data.
 #pragma once
 
 #include <cstdint>
@@ -29,7 +29,7 @@ struct LevelBlock {
   std::vector<double> values;  // row by row, with the channels of a pixel side by side
 };
 
-// The channels of all parts, which have one size and are at least one.
+// Concatenates the channels of `parts`, which must be one or more blocks of equal size.
 LevelBlock join_levels(std::vector<LevelBlock> parts);
 
 }  // namespace frag

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A part of an image. Pure function.
+// Crops an image. Pure function.
 #pragma once
 
 #include "libfrag/image/geometry/box.h"
