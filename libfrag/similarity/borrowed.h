@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A list of values that lie elsewhere, so that a search need not copy what is known of each image.
+// A list of references, so that a search need not copy the descriptors of each image.
 #pragma once
 
 #include <cstddef>
@@ -8,7 +8,7 @@
 
 namespace frag {
 
-// The values must outlive the list.
+// A list that points to values without owning them. The values must outlive the list.
 template <class Value>
 class Borrowed {
  public:

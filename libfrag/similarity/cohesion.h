@@ -11,7 +11,7 @@
 
 namespace frag {
 
-// Members are compared only within their stratum, such as a class.
+// An image of a group. It is compared only with members of the same stratum, such as a class.
 struct GroupMember {
   std::uint32_t stratum = 0, group = 0;
   Appearance appearance{};
@@ -22,8 +22,8 @@ struct Cohesion {
   bool is_significant = false;
 };
 
-// Random groups are significant with the probability `level`, and none with a correlation below
-// `least`. Of many members, it takes a sample.
+// Tests whether members resemble their own group more than others, at the significance `level`. A
+// correlation below `least` is never significant. Of many members, it tests a sample.
 Cohesion cohesion_of(std::span<const GroupMember> members, double level, double least = 0);
 
 }  // namespace frag

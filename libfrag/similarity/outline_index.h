@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Finds the outlines of a set that are most like one of them, in any symmetry.
-//
-// Immutable after construction; thread-safe.
+// Finds the most similar outlines (image thumbnails), turned or mirrored. Immutable; thread-safe.
 #pragma once
 
 #include <array>
@@ -15,9 +13,9 @@
 namespace frag {
 
 struct AlikeOutline {
-  std::uint32_t position = 0;
-  int likeness = 0;
-  std::array<int, 2> symmetries{};  // that turn the given outline into this one; the best first
+  std::uint32_t position = 0;       // index in the OutlineIndex
+  int likeness = 0;                 // correlation in thousandths
+  std::array<int, 2> symmetries{};  // the two that best map the query onto it, the best first
 
   bool operator==(const AlikeOutline&) const = default;
 };
@@ -27,16 +25,16 @@ class OutlineIndex {
   static constexpr std::size_t kMost = 32;
   static constexpr int kLeastLikeness = 200;
 
-  // Only symmetries whose hashes differ in at most `bits` bits are compared.
+  // Indexes `outlines`. A symmetry is compared only if the hashes differ in at most `bits` bits.
   OutlineIndex(std::vector<Outline> outlines, int bits);
 
-  // Up to kMost others with at least kLeastLikeness: the most similar first, then by position.
-  // Takes about 50 ns for each outline that is compared.
+  // Up to kMost other outlines with at least kLeastLikeness to the one at `position`: the most
+  // similar first, then by position. Takes about 50 ns for each outline that is compared.
   std::vector<AlikeOutline> most_alike(std::uint32_t position) const;
 
  private:
   std::vector<Outline> outlines_;
-  std::vector<std::uint64_t> hashes_;  // of the same, close together
+  std::vector<std::uint64_t> hashes_;  // of `outlines_`, contiguous for a fast scan
   int bits_;
 };
 

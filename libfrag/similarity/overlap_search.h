@@ -18,17 +18,16 @@ namespace frag {
 struct SearchedImage {
   const View& view;
   const Keypoints& keypoints;
-  const Appearance& appearance;  // ranked
+  const Appearance& appearance;  // after rank_appearances()
   std::uint32_t class_number = 0;
-  bool is_new = true;  // only such an image is searched for among the others
+  bool is_new = true;  // only new images are searched for among the others
 };
 
 inline constexpr std::size_t kSearchedAtOnce = 4000;
 
-// Pairs of positions, in order. More than `at_once` images are divided by class and then by
-// appearance, and each part is searched by itself, so the time grows with their number.
-// The common place has at least `least_cover` of the detail of one image.
-// Errc::interrupted after a stop signal.
+// The sorted index pairs of images that overlap by at least the fraction `least_cover` of one's
+// detail. More than `at_once` images are split by class, then by appearance, and each part is
+// searched alone, so the time grows linearly. Errc::interrupted after a stop signal.
 std::vector<std::pair<std::uint32_t, std::uint32_t>> find_overlaps(
     std::span<const SearchedImage> images, std::size_t at_once = kSearchedAtOnce,
     double least_cover = 0);
