@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Computes the features of a dataset's fragments that are not kept yet.
+// Computes and stores those features of a dataset's fragments that are not stored yet.
 #pragma once
 
 #include <cstdint>
@@ -11,25 +11,25 @@
 
 namespace frag::trainer {
 
-// Decoded sources that an Access for embed() should keep. It reads them one after the other.
+// The size of the cache of decoded sources for embed(); small, because it reads them in order.
 inline constexpr std::size_t kEmbeddingCacheBytes = std::size_t{16} << 20;
 
 struct Embedded {
   EncoderFolder folder;
-  std::uint64_t fragments = 0;  // selected
-  std::uint64_t computed = 0;   // of those; the others were kept already
+  std::uint64_t fragments = 0;  // the number of selected fragments
+  std::uint64_t computed = 0;   // how many of the selected fragments had no stored features yet
 };
 
-// A card for Encoder::network(). It is the same for every split, angle and part, so that they scale
-// pixels in the same way.
+// The model card for Encoder::network(), from a fixed sample of the whole dataset, so that every
+// split, angle and part scales pixels in the same way.
 ModelCard card_for(const Encoder& encoder, Access& access);
 
-// Gets the fragments whose features are missing, and may have others compute some of them first.
+// A hook that gets the ids whose features are missing, and may have other machines compute some.
 using EmbedElsewhere =
     std::function<void(Network&, FeatureKeeper&, const std::vector<FragmentId>&)>;
 
-// Keeps its results every few seconds, and when it is stopped. Errors of Encoder, Selection,
-// Access::read and FeatureStore.
+// Computes and stores the missing features of the selected fragments. It saves every few seconds,
+// and when it is stopped. Errors of Encoder, Selection, Access::read and FeatureStore.
 Embedded embed(const EncoderRequest& request, const SelectionRequest& selected, Access& access,
                const EmbedElsewhere& elsewhere = {});
 

@@ -24,14 +24,14 @@ struct EncoderRequest {
   std::string depths = {};    // as named_depths() takes them; empty: the default of the command
 };
 
-// For Network::set_depths(). `text` is a list such as "3,6,9,12", "usual", or "none" or empty for
-// the model's own features. Throws Errc::usage for any other text.
+// Parses depths for Network::set_depths(): a list such as "3,6,9,12", or "usual" for the network's
+// defaults. "none" or "" give none, for the model's own features. Errc::usage for any other text.
 std::vector<std::int64_t> named_depths(const std::string& text, const Network& network);
 
-// Errors as read_pretrained; Errc::usage if the request has both a pooling and depths.
+// Reads the requested weights. Errors as read_pretrained; Errc::usage for both pooling and depths.
 Pretrained read_encoder(const EncoderRequest& request);
 
-// Reads the weights, and settles the model and its input for a dataset.
+// Pretrained weights, with the model and the input shape that are chosen for a dataset.
 class Encoder {
  public:
   // Errors as read_pretrained and model_of.
@@ -43,11 +43,11 @@ class Encoder {
   const std::string& model() const { return model_; }
   InputShape shape() const { return shape_; }
 
-  // As network_from, but packed, and its last layer is zeros. Its card states the precision and the
-  // depths. Throws Errc::usage if the model has no features, or not these depths.
+  // Builds the packed network for inference, with a last layer of zeros. Its card states the
+  // precision and the depths. Errc::usage if the model lacks features or the requested depths.
   Network network(ModelCard card) const;
 
-  // For such a network, by the file of its weights. Its twin is home_of_layers().
+  // Where the features of `network` are stored, by its weights file. The twin is home_of_layers().
   FeatureHome home(const Network& network) const;
 
  private:

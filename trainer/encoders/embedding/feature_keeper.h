@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The features of fragments and views: the kept ones, or else computed and kept. One thread at a
-// time, except that of_views() may be called within Network::side_by_side().
+// A disk cache of a network's features for fragments and views: it computes and stores those that
+// are missing. One thread at a time, except for of_views() within Network::side_by_side().
 #pragma once
 
 #include <chrono>
@@ -18,43 +18,44 @@ namespace frag::trainer {
 
 // Where a network's features are kept.
 struct FeatureHome {
-  std::string root;       // empty: usual_features_folder(), which has a limit of size
-  Json facts;             // as for EncoderFolder::create()
-  std::string name;       // the same
+  std::string root;       // empty: usual_features_folder(), which has a size limit
+  Json facts;             // all that decides the features, apart from the pixels
+  std::string name;       // the encoder's name, for display
   Json twin{};            // the facts of another folder with equal features; null: none
-  bool required = false;  // else a folder that cannot be written is only noted
+  bool required = false;  // a folder that cannot be written is an error; otherwise it is logged
 };
 
 // All that decides the features of a network, apart from its weights and the pixels.
 Json facts_of_features(const ModelCard& card, Precision precision);
 
-// Known by the numbers of its layers, whichever file they came from.
+// A FeatureHome in `root`, keyed by a digest of the layers' weights, whichever file they came from.
 FeatureHome home_of_layers(const Network& network, Precision precision, const std::string& root);
 
 class FeatureKeeper {
  public:
-  // `network` must outlive it. Without a home it keeps nothing.
+  // `network` must outlive this object. Without a `home`, features are computed but not stored.
   explicit FeatureKeeper(Network& network, const std::optional<FeatureHome>& home = {});
-  // Writes what is left, so that a stopped command resumes with it.
+  // Writes the unsaved features, so that a stopped command can resume.
   ~FeatureKeeper();
   FeatureKeeper(const FeatureKeeper&) = delete;
   FeatureKeeper& operator=(const FeatureKeeper&) = delete;
 
-  // [size, features] row by row. Errors as Network::features(); Errc::io if the home is required.
+  // The features of `set` as a matrix [size, features], from the cache or else computed and stored.
+  // Errors as Network::features(); Errc::io if the home is required.
   std::vector<float> of_fragments(const FragmentSet& set, const Catalog& catalog);
-  // The same for the views of one image, with these numbers in `series`. Empty: it is unknown.
-  // `marks` are those of a FeaturePlace.
+  // The features of one image's views as [size, features], cached under `series`, `numbers` and
+  // `marks` as in a FeaturePlace. With an empty `series`, they are computed but not cached.
   std::vector<float> of_views(const FragmentSet& set, const std::string& series,
                               const std::string& marks, std::span<const std::uint64_t> numbers);
-  // For features that another machine computes. keep() throws Errc::io if they cannot be kept.
+  // Look up and store features that another machine computes. keep() throws Errc::io on failure.
   bool has(const FeaturePlace& place);
   void keep(const std::vector<FeaturePlace>& places, std::span<const float> rows);
 
-  // Writes what is left, and trims the usual folder.
+  // Writes the unsaved features, and trims the default folder to its size limit.
   void finish();
 
   std::uint64_t computed() const { return computed_; }
-  // Only if the home is required.
+  // The folder that stores the features. Call this only if FeatureHome::required was set.
   const EncoderFolder& folder() const { return store_->folder(); }
 
  private:

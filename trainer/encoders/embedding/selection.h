@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The fragments that a command embeds, in ascending order. Pure; memory does not depend on their
-// number.
+// Iterates over the fragments that a command embeds, by ascending id, in constant memory.
 #pragma once
 
 #include <cstdint>
@@ -17,16 +16,16 @@ namespace frag::trainer {
 struct SelectionRequest {
   std::string split = {};   // empty: all
   std::string angles = {};  // as in a recipe; empty: all of the dataset
-  PackPart part = {};       // parts differ in size by at most 1
+  PackPart part = {};       // which of n parts; their sizes differ by at most 1
 };
 
 class Selection {
  public:
-  // `catalog` must outlive it. Throws Errc::not_found for a split or an angle that it lacks.
+  // `catalog` must outlive this object. Errc::not_found if it lacks the split or an angle.
   Selection(const Catalog& catalog, const SelectionRequest& request);
 
   std::uint64_t size() const { return size_; }
-  // nullopt after the last one.
+  // The id of the next selected fragment, skipping those without a class; nullopt at the end.
   std::optional<FragmentId> next();
 
  private:
@@ -34,7 +33,7 @@ class Selection {
 
   const Catalog& catalog_;
   const std::string split_;
-  const std::vector<bool> angles_;  // by the dataset's index
+  const std::vector<bool> angles_;  // whether each of the dataset's angles is selected
   FragmentId next_ = 0;
   std::uint64_t size_ = 0, given_ = 0;
 };
