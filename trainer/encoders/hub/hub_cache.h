@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// One model in the cache of the hub's tools:
+// One model in the cache of the Hugging Face tools, which has this layout:
 //
 //   models--OWNER--NAME/refs/REVISION             the commit
 //                      /blobs/DIGEST              a file; DIGEST.incomplete while it is downloaded
@@ -17,7 +17,7 @@
 
 namespace frag::trainer {
 
-// Whether the file has that digest (HubFile).
+// Whether `file` matches `digest`, which is a SHA-256 or git's id of a blob.
 bool has_hub_digest(const std::filesystem::path& file, const std::string& digest);
 
 class HubCache {
@@ -29,15 +29,16 @@ class HubCache {
   std::filesystem::path snapshot(const std::string& commit) const;
   std::filesystem::path blob(const HubFile& file) const;
 
-  // The snapshot of that revision, if it has all that is needed, and undamaged.
+  // The snapshot folder of `revision` if its configuration and weights are intact; else nullopt.
   std::optional<std::filesystem::path> complete(const std::string& revision) const;
 
   // Whether the snapshot holds the undamaged file itself, as in a cache without links.
   bool has_copy(const std::string& commit, const HubFile& file) const;
 
-  // Waits for other programs that download this file, and makes the folder of blobs.
+  // Locks `file` against other programs that download it, and creates the folder of blobs.
   FileLock lock(const HubFile& file) const;
-  // Without links, a new blob is moved. An older one is copied, as other snapshots may need it.
+  // Links the blob of `file` into the snapshot. If links are unavailable, it moves a new blob
+  // there, but copies an older one, which other snapshots may need.
   void link(const std::string& commit, const HubFile& file, bool is_new) const;
   void mark_absent(const std::string& commit, const std::string& name) const;
   void set_revision(const std::string& revision, const std::string& commit) const;

@@ -13,13 +13,13 @@ namespace frag::trainer {
 std::string address_of_hub();
 bool hub_is_offline();
 
-// The folder with all models.
+// The cache of all models: $HF_HUB_CACHE, else $HUGGINGFACE_HUB_CACHE, else hub/ in $HF_HOME.
 std::filesystem::path hub_cache_folder();
 bool hub_cache_has_links();
 
 enum class HubRequest { listing, download };
 
-// Token, authorities and timeouts. An invalid value gets a note, and the default applies.
+// The token, CA certificates and timeouts from the environment. Logs and ignores invalid values.
 http::ClientOptions options_for_hub(HubRequest request);
 
 }  // namespace frag::trainer

@@ -20,7 +20,7 @@ inline constexpr const char* kWeightsFiles[] = {"weights.safetensors", "model.sa
 inline constexpr char kModelSettings[] = "config.json";
 inline constexpr char kPixelSettings[] = "preprocessor_config.json";  // only for transformers
 
-// What the tensors of a vision transformer do not tell; absent if it is not stated.
+// The settings of a vision transformer that its tensors do not show; absent if not stated.
 struct TransformerSettings {
   std::optional<std::int64_t> heads{};
   std::optional<double> epsilon{};
@@ -31,29 +31,29 @@ struct TransformerSettings {
 
 struct HubSettings {
   std::string architecture{};  // timm's name of the model; empty if unknown
-  // Per colour, in levels of 0 to 255; empty if they are not stated.
+  // The input's normalisation per colour, on a scale of 0 to 255; empty if it is not stated.
   std::vector<double> mean{}, deviation{};
-  // Why no network may begin with the weights. A run that has begun can still resume.
+  // Why the configuration is unusable; empty if it is fine. Only new runs are refused for this.
   std::string fault{};
   std::int64_t input = 0;  // edge in pixels; 0 if it is not stated
   TransformerSettings transformer{};
 };
 
-// Whether timm or transformers call a plain vision transformer so.
+// Whether `architecture` is a name of timm or transformers for a plain vision transformer.
 bool is_transformer(const std::string& architecture);
 
 // Reads config.json and preprocessor_config.json, if they are there. Throws Errc::bad_input if the
 // first is no JSON or has a wrong "pretrained_cfg".
 HubSettings read_hub_settings(const std::filesystem::path& folder);
 
-// The file with the weights of a run or hub folder, or the index of its shards. A file is its own.
-// Throws Errc::not_found or Errc::bad_input.
+// The weights file, or index of shards, in the run or hub folder `place`; `place` itself if it is a
+// file. Throws Errc::not_found or Errc::bad_input.
 std::filesystem::path weights_in(const std::filesystem::path& place);
 
 bool is_index_of_shards(const std::filesystem::path& file);
 std::set<std::string> names_of_shards(const std::filesystem::path& index);
 
-// The files that an index names, which must exist; any other file alone.
+// The shards that the index `file` names, or only `file` if it is no index. Errc::not_found.
 std::vector<std::filesystem::path> shards_of(const std::filesystem::path& file);
 
 }  // namespace frag::trainer

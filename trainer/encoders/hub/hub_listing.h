@@ -23,7 +23,8 @@ struct HubRevision {
   bool gated = false;
 };
 
-// Both throw Errc::bad_input. Commits and digests are checked, because they become paths.
+// Parse the hub's JSON about a revision, and its list of files by name. Both throw Errc::bad_input.
+// Commits and digests are validated, because they become paths.
 HubRevision parse_hub_revision(const Json& json);
 std::map<std::string, HubFile> parse_hub_files(const Json& json);
 
