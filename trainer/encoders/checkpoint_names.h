@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Finds a network among the tensors of a checkpoint, and gives them torchvision's names.
-//
-// Pure functions; any thread.
+// Finds the network in a checkpoint, and gives its tensors torchvision's names. Pure; any thread.
 #pragma once
 
 #include <string>
@@ -12,12 +10,12 @@
 
 namespace frag::trainer {
 
-// Removes what wrappers put before the names ("module.", "model.backbone."). Tensors without that
-// prefix are dropped, and their names returned, first those that could change the image. Throws
+// Strips a wrapper's prefix ("module.", "model.backbone.") from the tensors' names. Drops tensors
+// without that prefix and returns their names, first any convolutions that take the image. Throws
 // Errc::bad_input for several networks with prefixes.
 std::vector<std::string> unwrap_network(rounds::ModelWeights& weights);
 
-// For the ResNets of the library transformers. Other weights stay as they are.
+// Gives a ResNet of the library transformers the tensor names of torchvision. Ignores other models.
 void rename_transformers_tensors(rounds::TensorLayout& layout);
 
 }  // namespace frag::trainer

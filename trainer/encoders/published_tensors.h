@@ -9,8 +9,8 @@
 
 namespace frag::trainer {
 
-// Adds their list (public_tensors.h) to `weights`, a safetensors file, if there are any. `encoders`
-// are names as in SeenSources::published; without them, it takes those of the file's card.
+// Adds a list of public tensors (public_tensors.h) to the safetensors bytes `weights`: those that
+// equal a tensor of the first open model in `encoders`. Default: the card's SeenSources::published.
 void mark_published_tensors(std::string& weights, const std::vector<std::string>& encoders);
 void mark_published_tensors(std::string& weights);
 

@@ -12,8 +12,8 @@
 
 namespace frag::trainer {
 
-// `stated`, or else input_of(). Warns if the stated one is below the smallest sound input, which is
-// measured for the networks in docs/trainers/encoders.md, and half of their own for others.
+// The input edge in pixels: `stated`, else input_of(). Warns if `stated` is too small for good
+// features: below the limit measured in docs/trainers/encoders.md, else half the weights' own edge.
 std::int64_t input_for_features(const Pretrained& pretrained, const std::string& model,
                                 std::optional<std::int64_t> stated);
 

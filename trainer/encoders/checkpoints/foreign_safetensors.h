@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Reads safetensors files of other programs, which have more types of numbers than ours.
-//
-// Pure functions; any thread.
+// Reads safetensors files of other programs, which have more data types than ours. Any thread.
 #pragma once
 
 #include <optional>
@@ -12,7 +10,8 @@
 
 namespace frag::trainer {
 
-// Absent if the file has our metadata, or no header. Converts and throws as weights_of() does.
+// Parses the bytes of another program's safetensors file, with the conversions and errors of
+// weights_of(). nullopt if the file has libfrag's metadata or no safetensors header.
 std::optional<rounds::ModelWeights> read_foreign_safetensors(std::string_view file);
 
 }  // namespace frag::trainer

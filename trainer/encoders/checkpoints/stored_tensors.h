@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Turns the bytes in other programs' files into weights. Pure functions; any thread.
+// Converts the raw tensors of other programs' checkpoints into weights. Pure functions; any thread.
 #pragma once
 
 #include <map>
@@ -14,14 +14,14 @@ namespace frag::trainer {
 
 struct StoredTensors {
   std::vector<PickledTensor> tensors;
-  std::map<std::string, std::string> storages;  // their numbers, by name
+  std::map<std::string, std::string> storages;  // the raw bytes of each storage, by its name
 };
 
-// In bytes. Throws Errc::bad_input for an unknown PickledTensor::type.
+// The bytes per element of a PickledTensor::type, such as "Half". Errc::bad_input if it is unknown.
 std::size_t width_of_number(const std::string& type);
 
-// Numbers of all floating-point types become 32 bits, and integers 64. Throws Errc::bad_input for a
-// tensor outside its storage, and for more numbers than the file has bytes.
+// Converts the tensors to weights: all floats to 32 bits, and integers to 64. Errc::bad_input for a
+// tensor outside its storage, or for more elements in all than `file_bytes`.
 rounds::ModelWeights weights_of(const StoredTensors& stored, std::uint64_t file_bytes);
 
 }  // namespace frag::trainer

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The vision transformers of timm, Meta and transformers as our model "vit".
+// Converts the vision transformers of timm, Meta and the library transformers to our model "vit".
 #pragma once
 
 #include <cstdint>
@@ -16,17 +16,16 @@ inline constexpr char kPositions[] = "pos_embed";  // [1, patches, width]
 
 struct PublishedTransformer {
   TransformerShape shape;
-  std::int64_t input = 0;      // edge in pixels: the stated one, or the one that its positions suit
-  bool guessed_heads = false;  // no configuration names the model
+  std::int64_t input = 0;      // edge in pixels: the stated one, else from the position embedding
+  bool guessed_heads = false;  // no configuration gives the number of attention heads
 };
 
-// Gives the tensors of a transformer our names and layout, and reads its shape from them. nullopt,
-// and no change, for other networks. Throws Errc::bad_input for transformers that compute something
-// else.
+// Gives a vision transformer's tensors our names and layout, and reads its shape from them. Other
+// networks stay unchanged and give nullopt. Errc::bad_input for an unsupported variant.
 std::optional<PublishedTransformer> adopt_transformer(rounds::ModelWeights& weights,
                                                       const HubSettings& hub);
 
-// The edge of a square with that many patches; 0 if there is none.
+// The patches per side of a square grid of `patches` in all; 0 if that is not a square number.
 std::int64_t grid_of(std::int64_t patches);
 
 }  // namespace frag::trainer
