@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Steps of networks whose weights no longer change, computed by oneDNN on the processor. They have
-// no gradients. Tensors hold 32-bit floats or bfloat16.
-//
-// Each image of a batch is computed in the same way, so its result does not depend on the others.
-// An object belongs to one thread at a time.
+// Inference operations with frozen weights, computed by oneDNN on the CPU, without gradients.
+// Tensors hold 32-bit floats or bfloat16. Each image of a batch is computed in the same way, so its
+// result does not depend on the others. An object belongs to one thread at a time.
 #pragma once
 
 #include <ATen/core/Tensor.h>
@@ -17,7 +15,7 @@ namespace frag::kernels {
 
 enum class Activation { none, relu, relu6, gelu, hard_swish };
 
-// activation(weight * x + bias + a tensor, if `adds`)
+// A convolution with fused steps: activation(weight * x + bias + another tensor, if `adds`).
 struct Convolution {
   at::Tensor weight;  // [out, in / groups, rows, columns], 32 bits
   at::Tensor bias;    // [out]
@@ -26,28 +24,27 @@ struct Convolution {
   std::int64_t groups = 1;
   bool adds = false;
   Activation activation = Activation::none;
-  bool on_large_maps = false;  // see packed_step() in large_maps.h
+  bool on_large_maps = false;  // lets packed_step() in large_maps.h use Winograd's method
 
-  // Whether nothing follows the bias yet.
+  // Whether it is only weight * x + bias, without an added tensor or an activation.
   bool is_linear() const { return !adds && activation == Activation::none; }
-  // Multiplies each output by its factor. Only if is_linear().
+  // Scales each output channel by its factor, through weight and bias. Requires is_linear().
   void scale(const at::Tensor& factors) {
     weight = weight.mul(factors.view({-1, 1, 1, 1}));
     bias = bias.mul(factors);
   }
 };
 
-// Brings its weights once into the order in which the processor reads them. Thread-safe.
+// A convolution for inference whose weights are reordered once for the CPU. Thread-safe.
 class PackedConvolution {
  public:
-  // Products are of numbers of `type`, and sums have 32 bits. at::kChar is for linear 1x1
-  // convolutions with weights of that type; they take at::kByte and give floats. See PackedLinear
-  // in tokens.h.
+  // Multiplies in `type` and accumulates in 32 bits. at::kChar is for linear 1x1 convolutions with
+  // weights of that type; they take at::kByte and give floats (see PackedLinear in tokens.h).
   PackedConvolution(Convolution convolution, at::ScalarType type);
   ~PackedConvolution();
 
-  // [N, in, H, W] -> [N, out, h, w] of `type`, in channels-last order. If it adds, the result has
-  // the type of `added`, and may overwrite it.
+  // Convolves [N, in, H, W] to [N, out, h, w] of the packed type, in channels-last order. If the
+  // convolution adds `added`, the result has that tensor's type and may overwrite it.
   at::Tensor operator()(const at::Tensor& x, const at::Tensor& added = {});
 
  private:
@@ -55,12 +52,12 @@ class PackedConvolution {
   std::unique_ptr<Impl> impl_;
 };
 
-// As at::max_pool2d, which also finds the places of the maxima.
+// Max pooling as at::max_pool2d, but without the cost of finding the indices of the maxima.
 at::Tensor max_pool(const at::Tensor& x, std::int64_t kernel, std::int64_t stride,
                     std::int64_t padding);
 
-// softmax(Q K' / sqrt(width / heads)) V for each head. [N, tokens, 3 * width], with Q, K and V in
-// this order, gives [N, tokens, width].
+// Multi-head self-attention: softmax(Q K' / sqrt(width / heads)) V for each head. `x` is [N,
+// tokens, 3 * width], with Q, K and V in this order; the result is [N, tokens, width].
 at::Tensor attention(const at::Tensor& x, std::int64_t heads);
 
 }  // namespace frag::kernels

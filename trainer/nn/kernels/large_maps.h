@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Steps of networks that keep the places of a whole image, by our own loops. Each leaves to oneDNN
-// or LibTorch what those cannot take.
+// Our own loops for the large feature maps of networks that segment a whole image. Each operation
+// falls back to oneDNN or LibTorch for arguments that the loops cannot take.
 #pragma once
 
 #include <ATen/core/Tensor.h>
@@ -12,17 +12,16 @@
 
 namespace frag::kernels {
 
-// As a PackedConvolution. In 32 bits, one of 3x3 on large maps takes Winograd's method, which is
-// about twice as fast there and rounds differently.
+// packed_step() returns a function that works as a PackedConvolution. A 3x3 convolution of 32 bits
+// on large maps uses Winograd's method, which is about twice as fast there and rounds differently.
 using PackedStep = std::function<at::Tensor(const at::Tensor& x, const at::Tensor& added)>;
 PackedStep packed_step(Convolution convolution, at::ScalarType type);
 
-// x with twice its rows and columns, by bilinear interpolation, followed by the maps of `beside`.
-// It has gradients.
+// Upsamples `x` bilinearly by 2 and appends the channels of `beside`, as in a U-Net. Has gradients.
 at::Tensor enlarged_beside(const at::Tensor& x, const at::Tensor& beside);
 
-// The pooling of ResNet in inference on the processor: 3x3 with a stride of 2 and a padding of 1.
-// On large maps, those of oneDNN and LibTorch take four times as long.
+// ResNet's max pooling (3x3, stride 2, padding 1) for inference on the CPU, and whether `x` suits
+// it. On large maps, the poolings of oneDNN and LibTorch take four times as long.
 bool can_pool_by_three(const at::Tensor& x);
 at::Tensor pooled_by_three(const at::Tensor& x);
 

@@ -23,17 +23,17 @@ inline dnnl::memory::data_type data_type(at::ScalarType type) {
   return type == at::kBFloat16 ? dnnl::memory::data_type::bf16 : dnnl::memory::data_type::f32;
 }
 
-// The tensor with its own strides.
+// oneDNN's descriptor for a tensor's sizes, type and strides.
 inline dnnl::memory::desc layout_of(const at::Tensor& tensor) {
   return {tensor.sizes().vec(), data_type(tensor.scalar_type()), tensor.strides().vec()};
 }
 
-// [N, C, H, W] in channels-last order.
+// oneDNN's descriptor for feature maps [N, C, H, W] in channels-last order.
 inline dnnl::memory::desc layout_of_maps(const dnnl::memory::dims& sizes, at::ScalarType type) {
   return {sizes, data_type(type), dnnl::memory::format_tag::nhwc};
 }
 
-// Shares the tensor's numbers.
+// Wraps the tensor's data as oneDNN memory, without copying.
 inline dnnl::memory memory_of(const at::Tensor& tensor, const dnnl::memory::desc& layout) {
   return {layout, engine(), tensor.data_ptr()};
 }
@@ -47,7 +47,7 @@ inline void execute(const dnnl::primitive& primitive,
 
 constexpr auto kInference = dnnl::prop_kind::forward_inference;
 
-// The layouts and the code that oneDNN chooses for the arguments of an operation.
+// The primitive descriptor of an operation: the layouts and the kernel that oneDNN chooses for it.
 template <typename Primitive, typename... Arguments>
 auto choose_code(const dnnl::primitive_attr& attributes, const Arguments&... arguments) {
   using Choice = typename Primitive::primitive_desc;
@@ -75,7 +75,7 @@ inline void append_function(dnnl::post_ops& steps, dnnl::algorithm function, flo
 #endif
 }
 
-// Multiplies the result of a primitive.
+// Attributes that make a primitive multiply its result by `factor`.
 inline dnnl::primitive_attr scaled_by(float factor) {
   dnnl::primitive_attr attributes;
   if (factor == 1) return attributes;

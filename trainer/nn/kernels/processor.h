@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What oneDNN finds in this processor. $ONEDNN_MAX_CPU_ISA lowers it.
+// Which number formats this CPU supports. $ONEDNN_MAX_CPU_ISA limits the instruction sets.
 #pragma once
 
 #include <string>
@@ -15,6 +15,7 @@ enum class Bfloat16 {
 
 Bfloat16 bfloat16_support();
 
+// Whether this CPU can multiply in 8 bits, and whether that is its fastest precision.
 enum class Int8 {
   absent,
   possible,  // AVX-512 without VNNI gains little, and with AMX, bfloat16 also speeds up attention
@@ -23,7 +24,7 @@ enum class Int8 {
 
 Int8 int8_support();
 
-// "oneDNN 2.6.3 with AVX-512"
+// The kernels' library and instruction set, for display, as in "oneDNN 2.6.3 with AVX-512".
 std::string describe_kernels();
 
 }  // namespace frag::kernels

@@ -11,7 +11,7 @@
 
 namespace frag::kernels {
 
-// at::parallel_for would need this file to be built with the OpenMP of LibTorch.
+// LibTorch's thread pool. Avoids at::parallel_for, which needs a build with LibTorch's OpenMP.
 inline vectors::Threads threads_of_libtorch() {
   if (at::get_num_threads() == 1 || at::in_parallel_region()) return {};
   return {at::get_num_threads(), [](std::int64_t size, const vectors::Threads::Work& work) {

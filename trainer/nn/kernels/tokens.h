@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Steps of a packed transformer on its tokens, [N, tokens, width]. The rules of kernels.h hold.
+// Inference operations of a transformer on tokens, [N, tokens, width]. The rules of kernels.h hold.
 #pragma once
 
 #include <mutex>
@@ -14,14 +14,14 @@ namespace frag::kernels {
 at::Tensor normalise_tokens(const at::Tensor& x, const at::Tensor& weight, const at::Tensor& bias,
                             double epsilon);
 
-// A 1x1 convolution along the tokens, with GELU or no activation. Thread-safe.
+// A linear layer on tokens for inference (a 1x1 convolution), with optional GELU. Thread-safe.
 class PackedLinear {
  public:
-  // With at::kChar, each token and the weights of each output are rounded to 8 bits with a step of
+  // With at::kChar, each token and each output's weights are quantised to 8 bits with a scale of
   // their own, and results have 32 bits. Both widths must then be multiples of vectors::kTokenStep.
   PackedLinear(Convolution layer, at::ScalarType type);
 
-  // `added` as for PackedConvolution.
+  // Applies the layer to [N, tokens, in]. If it adds `added`, it may overwrite that tensor.
   at::Tensor operator()(const at::Tensor& x, const at::Tensor& added = {});
 
  private:
@@ -31,8 +31,8 @@ class PackedLinear {
 
   Convolution layer_;
   const bool rounds_;
-  const bool own_gelu_;                       // by our loop, which is faster than oneDNN's
-  std::optional<PackedConvolution> product_;  // in 8 bits: from the first call on
+  const bool own_gelu_;                       // our loop applies GELU, faster than oneDNN
+  std::optional<PackedConvolution> product_;  // in 8 bits, it is built at the first call
   at::Tensor weight_steps_;
   std::once_flag rounding_;
 };

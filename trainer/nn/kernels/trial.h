@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Some of oneDNN's kernels for bfloat16 are wrong for some sizes, such as the convolution of five
-// places, in Debian's version and in that of the package torch. So both backends first compare each
-// kernel with 32 bits, on these numbers.
+// Fixed test inputs for kernels. Some of oneDNN's bfloat16 kernels are wrong for some sizes, such
+// as the convolution of five positions, in Debian's version and in that of the package torch. So
+// both backends first compare each kernel with 32 bits on these inputs.
 #pragma once
 
 #include <ATen/Functions.h>
@@ -18,7 +18,7 @@ inline at::Tensor trial_numbers(at::IntArrayRef sizes) {
   return ((places * places + places).remainder(1021) - 510).div(256).to(at::kBFloat16).view(sizes);
 }
 
-// Bytes of any size, repeated with a period that is prime.
+// Test bytes from 0 to 255 with a prime period, as maps [N, C, H, W] in channels-last order.
 inline at::Tensor trial_bytes(at::IntArrayRef maps) {
   constexpr std::int64_t kPeriod = 1021;
   const std::int64_t count = c10::multiply_integers(maps);
@@ -27,7 +27,7 @@ inline at::Tensor trial_bytes(at::IntArrayRef maps) {
   return all.view({maps[0], maps[2], maps[3], maps[1]}).permute({0, 3, 1, 2});
 }
 
-// The tolerance is a share of the largest number.
+// Whether no element differs by more than `tolerance` times the largest magnitude in `exact`.
 inline bool agree(const at::Tensor& rounded, const at::Tensor& exact, float tolerance = 0.03F) {
   return (rounded - exact).abs().max().item<float>() <= tolerance * exact.abs().max().item<float>();
 }

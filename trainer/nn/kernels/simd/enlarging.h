@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Doubles the rows and columns of maps by bilinear interpolation, and puts others beside them: the
-// step up of a U-Net. Maps are [images, rows, columns, channels].
+// The upward step of a U-Net: upsamples feature maps bilinearly by 2, and appends the channels of
+// other maps. Maps are [images, rows, columns, channels].
 #pragma once
 
 #include <cstdint>
@@ -12,7 +12,7 @@ namespace frag::vectors {
 
 struct EnlargingShape {
   std::int64_t images = 0, rows = 0, columns = 0, channels = 0;  // of the small maps
-  std::int64_t beside = 0;  // channels of the large ones that follow them
+  std::int64_t beside = 0;  // channels of the large maps that are appended (the skip connection)
 };
 
 void enlarge(const EnlargingShape& shape, const float* x, const float* beside, float* y,

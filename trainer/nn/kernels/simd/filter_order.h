@@ -13,7 +13,7 @@ namespace frag::vectors {
 std::vector<float> with_taps_last(std::span<const float> filters, std::size_t channels,
                                   std::size_t taps);
 
-// `to` has as many numbers as `filters`.
+// Transposes [filters, channels, taps] to [filters, taps, channels] in `to`, which is equally long.
 void copy_with_channels_last(std::span<const float> filters, std::size_t channels, std::size_t taps,
                              float* to);
 

@@ -36,8 +36,8 @@ HWY_INLINE void store(Vector values, float* to) {
   hn::StoreU(values, Tag(), to);
 }
 
-// 2^x within 3e-7 of it, for x from -126 to 0: a polynomial for the fraction, and the whole part
-// added to the exponent.
+// 2^x for x from -126 to 0, with a relative error below 3e-7: a polynomial for the fraction, and
+// the whole part added to the exponent.
 HWY_INLINE Vector power_of_two(Vector x) {
   const Vector rounder = all(0x1.8p23F);  // leaves the nearest whole number in the lowest bits
   const Vector whole = hn::Add(x, rounder);
@@ -51,7 +51,7 @@ HWY_INLINE Vector power_of_two(Vector x) {
       Tag(), hn::Add(hn::BitCast(Bits(), sum), hn::ShiftLeft<23>(hn::BitCast(Bits(), whole))));
 }
 
-// The standard normal distribution at z (Abramowitz and Stegun, 26.2.17; within 1e-6).
+// The standard normal density and CDF (`below`) at z (Abramowitz and Stegun, 26.2.17; within 1e-6).
 struct Gaussian {
   Vector density, below;
 };

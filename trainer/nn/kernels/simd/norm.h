@@ -12,17 +12,17 @@ namespace frag::vectors {
 
 enum class AfterNorm { nothing, relu, gelu };
 
-// y = after((x - mean) / sqrt(variance + epsilon) * weight + bias), per channel. x, y and their
-// gradients are [rows, channels].
+// The arguments of a batch norm: y = after((x - mean) / sqrt(variance + epsilon) * weight + bias),
+// per channel. x, y and their gradients are [rows, channels].
 struct Norm {
   std::int64_t rows = 0;
   std::int64_t channels = 0;  // a multiple of kChannelStep
-  bool bfloat16 = false;      // of x, y and their gradients; else they are floats
+  bool bfloat16 = false;      // x, y and their gradients are bfloat16, not floats
   AfterNorm after = AfterNorm::nothing;
   double epsilon = 0;
   const void* x = nullptr;
   const float *weight = nullptr, *bias = nullptr;
-  float *mean = nullptr, *variance = nullptr;  // of the rows; normalise() writes them
+  float *mean = nullptr, *variance = nullptr;  // per channel; normalise() writes them
 };
 
 void normalise(const Norm& norm, void* y, const Threads& threads);
@@ -34,7 +34,7 @@ struct NormGradients {
 };
 void norm_gradients(const Norm& norm, const NormGradients& gradients, const Threads& threads);
 
-// The activation alone, of any number of floats.
+// Writes GELU(x) to `y` for `count` floats; `count` need not be a multiple of kChannelStep.
 void gelu(const float* x, std::int64_t count, float* y, const Threads& threads);
 
 }  // namespace frag::vectors

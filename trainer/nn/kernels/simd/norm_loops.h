@@ -9,7 +9,7 @@
 
 namespace frag::vectors {
 
-// With d = x - centre and z = d * scale + bias:
+// What a pass of batch norm computes, with d = x - centre and z = d * scale + bias.
 enum class NormPass {
   moments,    // adds d to the first sums, and d^2 to the second
   result,     // out = after(z)
@@ -17,7 +17,7 @@ enum class NormPass {
   correction  // out = out * scale + d * slope + bias
 };
 
-// Some rows of a Norm. All but `in` and `out` have one number per channel.
+// The rows [begin, end) of a Norm for one pass. Arrays other than `in` and `out` are per channel.
 struct NormRows {
   std::int64_t begin = 0, end = 0;
   const float *centre = nullptr, *scale = nullptr, *bias = nullptr, *slope = nullptr;

@@ -1,23 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The largest of each 2x2 or 3x3 numbers of an image's maps, [rows, columns, channels]. Pure
-// functions.
+// Max pooling over 2x2 or 3x3 of one image's maps, [rows, columns, channels]. Pure functions.
 #pragma once
 
 #include <cstdint>
 
 namespace frag::vectors {
 
-// Of the result; the input has twice its rows and columns.
+// The shape of the pooled result; the input has twice its rows and columns.
 struct PoolShape {
   std::int64_t rows, columns, channels;
 };
 
-// `chosen` gets the place of each result among its four: the first of equals, or that of a NaN.
+// 2x2 max pooling. `chosen` gets each maximum's index, 0 to 3: the first of equals, or a NaN's.
 void pool(const PoolShape& shape, const float* x, float* y, std::uint8_t* chosen);
-// For inference: the largest of the 3x3 numbers around every second row and column, from the first.
+// 3x3 max pooling with stride 2 and padding 1, for inference.
 void pool_overlapping(const PoolShape& shape, const float* x, float* y);
-// The gradient of pool(): `of_y` at the chosen places, else 0.
+// The gradient of pool(): writes `of_y` to `of_x` at the `chosen` positions, and 0 elsewhere.
 void unpool(const PoolShape& shape, const float* of_y, const std::uint8_t* chosen, float* of_x);
 
 }  // namespace frag::vectors

@@ -12,7 +12,7 @@ struct Threads {
   using Work = std::function<void(std::int64_t begin, std::int64_t end)>;
 
   std::int64_t count = 1;
-  // Divides 0 ... size - 1 into ranges, and returns when `work` has been done for each.
+  // A parallel for: divides [0, size) into ranges, and returns when `work` has run for each.
   std::function<void(std::int64_t size, const Work& work)> share =
       [](std::int64_t size, const Work& work) { work(0, size); };
 };

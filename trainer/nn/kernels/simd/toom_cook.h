@@ -15,7 +15,7 @@
 
 namespace frag::vectors {
 
-// Points that round little (Barabasz et al. 2020). Tiles of 7 have their own, from a search.
+// Interpolation points with low rounding error (Barabasz et al. 2020); for M = 7, from a search.
 template <std::size_t M>
 inline constexpr std::array<double, 8> kPoints =
     M < 7 ? std::array{0.0, 1.0, -1.0, 0.5, -2.0, -0.5, 2.0, 0.0}
@@ -34,7 +34,7 @@ constexpr Matrix<Columns, Rows> transposed(const Matrix<Rows, Columns>& matrix) 
   return turned;
 }
 
-// Row i gives the value at point i of a polynomial with this many coefficients.
+// The Vandermonde matrix: row i evaluates a polynomial at point i, and the last row at infinity.
 template <std::size_t M, std::size_t Coefficients>
 constexpr Matrix<M + 2, Coefficients> evaluation() {
   Matrix<M + 2, Coefficients> powers{};
@@ -51,7 +51,7 @@ constexpr Matrix<M, M + 2> matrix_a() {
   return transposed(evaluation<M, M>());
 }
 
-// Row i has the coefficients of the product of (x - p) over all points p but point i.
+// The input transform B: row i has the coefficients of the product of (x - p) for p not point i.
 template <std::size_t M>
 constexpr Matrix<M + 2, M + 2> matrix_b() {
   Matrix<M + 2, M + 2> products{};

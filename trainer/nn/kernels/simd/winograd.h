@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Convolutions with 3x3 filters, stride 1 and padding 1, and their gradients, in 32 bits.
-// Winograd's method (toom_cook.h) needs 2 to 5 times fewer multiplications than the definition. It
-// rounds more: errors are about 1e-5 of the results.
+// Winograd's method (toom_cook.h) needs 2 to 5 times fewer multiplications than direct convolution.
+// It rounds more: errors are about 1e-5 of the results.
 //
 // Maps are [images, rows, columns, channels]. Equal numbers of threads give equal bits. Each
 // calling thread keeps the working memory of its largest call.
@@ -19,13 +19,13 @@ struct ConvolutionShape {
   std::int64_t images = 0, rows = 0, columns = 0;
   std::int64_t in = 0, out = 0;  // channels of the filters: multiples of kChannelStep
   std::int64_t given = 0;        // channels of x, at most `in`; the others count as 0
-  bool pools = false;            // the result is the largest of each 2x2 outputs
+  bool pools = false;            // a 2x2 max pooling follows the convolution
 
   std::int64_t result_rows() const { return pools ? rows / 2 : rows; }
   std::int64_t result_columns() const { return pools ? columns / 2 : columns; }
 };
 
-// The edge of the tiles with which a step of training is fastest; 0 if the definition is faster.
+// The Winograd tile size with the least estimated training time; 0 if direct convolution is faster.
 int fastest_tile(const ConvolutionShape& shape);
 
 struct Forward {
@@ -41,22 +41,22 @@ struct Backward {
   const float* filters;
   const float* of_y;
   const std::uint8_t* chosen;
-  float* of_x;        // nullptr: not wanted
-  float* of_filters;  // the same
+  float* of_x;        // receives the gradient of x; nullptr: not wanted
+  float* of_filters;  // receives the gradient of the filters; nullptr: not wanted
 };
 void convolution_gradients(const ConvolutionShape& shape, int tile, const Backward& data,
                            const Threads& threads);
 
-// For inference on large maps: the filters are transformed once, and an image is computed in runs
-// of tiles that fit the cache. Thread-safe; the bits do not depend on the number of threads.
+// A 3x3 Winograd convolution for inference on large maps. It transforms the filters once, and works
+// in runs of tiles that fit the cache. Thread-safe; results do not depend on the number of threads.
 class FixedFilters {
  public:
-  // `filters` is [out, 3, 3, in] and `bias` is [out]; both numbers are multiples of kChannelStep.
+  // `filters` is [out, 3, 3, in] and `bias` is [out]; `in` and `out` are multiples of kChannelStep.
   FixedFilters(std::int64_t in, std::int64_t out, const float* filters, const float* bias,
                bool rectifies);
   ~FixedFilters();
 
-  // y = filters * x + bias, plus what y holds if it `adds`, and then ReLU if it rectifies.
+  // For apply(): y = filters * x + bias, plus the old y if `adds`, then ReLU if `rectifies`.
   struct Image {
     std::int64_t rows, columns;
     const float* x;

@@ -13,15 +13,15 @@ namespace frag::vectors {
 inline constexpr std::int64_t kChannelStep = 16;
 inline constexpr int kSmallestTile = 2, kLargestTile = 7;
 
-// X -> T X T' with a matrix T of toom_cook.h. Gradients take the transposed one.
+// Which Winograd transform X -> T X T' to apply, with T from toom_cook.h; transposed for gradients.
 enum class Transform { input, filter, output, input_gradient, filter_gradient, output_gradient };
 
-// For tiles of `edge`^2 outputs. `from` and `to` point to the channels of each element of their
-// square, row by row. Only input_gradient adds to `to`, because its tiles overlap.
+// Transforms one tile of `edge`^2 outputs. `from` and `to` point to the channels of each element of
+// their square, row by row. Only input_gradient adds to `to`, because its tiles overlap.
 void transform(Transform which, int edge, const float* const* from, float* const* to,
                std::int64_t channels);
 
-// c = a b, or c += a b. Steps are in floats.
+// A matrix product c = a b, or c += a b if `adds`. The *_row and *_column strides count floats.
 struct Product {
   std::int64_t rows = 0, columns = 0, depth = 0;
   const float* a = nullptr;
@@ -32,7 +32,7 @@ struct Product {
   std::int64_t c_row = 0;
   bool adds = false;
 };
-// Meanwhile brings `next` into the cache.
+// Memory that multiply() prefetches into the cache while it computes, for the next product.
 using Upcoming = std::array<std::span<const float>, 3>;
 void multiply(const Product& product, const Upcoming& next);
 
