@@ -12,20 +12,20 @@
 
 namespace frag::models {
 
-// For the linear layers in the blocks of a transformer, from that stage on. Empty for other models.
+// Lists adapters of `rank` for the linear layers of a transformer's blocks from `first_stage` on.
+// Empty for other models.
 rounds::Adapters adapters_for(const Model& model, std::int64_t first_stage, std::int64_t rank);
 
-// Returns the name of a layer that the model lacks or that has an adapter already; empty if all got
-// theirs.
+// Adds `adapters`. Returns "", or the name of the first layer that is absent or has one already.
 std::string add_adapters(Model& model, const rounds::Adapters& adapters);
 
 rounds::Adapters adapters_of(const Model& model);
 
-// Makes the steps of a training with adapters on the processor faster, with products of that type.
+// Packs the frozen weights to multiply in `type`, which speeds up training adapters on the CPU.
 // Nullopt undoes that, and must precede any other use of the model.
 void pack_for_tuning(Model& model, std::optional<at::ScalarType> type);
 
-// With adapters, all parameters but those and the head; otherwise none.
+// The names of the frozen parameters: all but the adapters and the head; none without adapters.
 std::set<std::string> fixed_parameters(const Model& model);
 
 }  // namespace frag::models

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The tensor that repeats a card's depths, if it has any. The last layer may have its usual shape
-// by chance, so programs that do not know that key must refuse the weights for this tensor.
+// The name of the tensor that repeats a model card's depths, if it has any. A program that does not
+// know depths refuses the weights for this tensor, even if the last layer happens to fit.
 #pragma once
 
 namespace frag::models {

@@ -7,8 +7,8 @@
 
 namespace frag::models {
 
-// A module with the same tensors whose `forward` calls the layers of joint_batch.h. It cannot be
-// saved for other programs.
+// A clone of `script` that shares its tensors, but whose batch norms and dropouts see the batch of
+// all ranks (joint_batch.h). It cannot be saved for other programs.
 torch::jit::Module with_joint_layers(const torch::jit::Module& script);
 
 }  // namespace frag::models

@@ -9,7 +9,7 @@
 
 namespace frag::models {
 
-// Two blocks of two convolutions each, of which the first has that stride.
+// One stage of ResNet-18: two basic blocks from `in` to `width` channels; the first has `stride`.
 LayerPtr resnet18_stage(std::int64_t in, std::int64_t width, std::int64_t stride);
 
 }  // namespace frag::models

@@ -12,7 +12,7 @@
 
 namespace frag::models {
 
-// Layer norm of each token.
+// A layer that applies layer norm to each token.
 LayerPtr token_norm(const trainer::TransformerShape& shape);
 
 // x += ls1 * attn(norm1(x)), then x += ls2 * mlp(norm2(x)). Tokens keep 32 bits between blocks.
@@ -22,14 +22,14 @@ class TransformerBlock : public Layer {
 
   at::Tensor forward(const at::Tensor& x) override;
   std::string script(ScriptBody& body, const std::string& x) const override;
-  // Also takes at::kChar: its linear layers then multiply in 8 bits.
+  // Packs the linear layers for inference in `type`; at::kChar means 8 bits. Nullopt unpacks them.
   void pack(std::optional<at::ScalarType> type) override;
 
-  // While its own weights are fixed and it trains on the processor: packs them for products of that
-  // type. Without adapters, it then passes no gradient on. Nullopt undoes that.
+  // Packs the frozen weights to multiply in `type` while the model trains on the CPU. A block
+  // without adapters then passes no gradient on. Nullopt undoes the packing.
   void pack_for_tuning(std::optional<at::ScalarType> type);
 
-  // forward() in two steps: what the attention reads, and the rest.
+  // forward() in two steps: normalised() is norm1(x), and finish() computes the rest from both.
   at::Tensor normalised(const at::Tensor& x) { return norm1_->forward(x); }
   at::Tensor finish(const at::Tensor& x, const at::Tensor& normal);
 
@@ -50,7 +50,7 @@ class TransformerBlock : public Layer {
   bool is_frozen_ = false;
 };
 
-// Learned positions, [1, grid * grid, width], for a grid of `to` * `to` patches.
+// Resizes a position embedding [1, grid * grid, width] to [1, to * to, width].
 at::Tensor resize_positions(const at::Tensor& positions, std::int64_t to,
                             trainer::PositionResizing resizing);
 

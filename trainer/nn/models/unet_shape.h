@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What files without LibTorch's headers know of the model for maps.
+// The names and sizes of the U-Net, for files that do not include LibTorch's headers.
 #pragma once
 
 #include <array>
@@ -9,17 +9,17 @@
 namespace frag::models {
 
 inline constexpr char kUnet[] = "unet";
-// The same with one more plane, the logit of each pixel's depth in its object.
+// The U-Net for objects. It has one more output plane: the logit of a pixel's depth in its object.
 inline constexpr const char* kUnetOfObjects = "unet-objects";
-// Its encoder is this model without the layers whose names begin so.
+// The U-Net's encoder is the model kEncoderOfUnet without the layers that begin as kBeyondEncoder.
 inline constexpr char kEncoderOfUnet[] = "resnet18";
 inline constexpr std::array kBeyondEncoder{"layer4.", "fc."};
-// The names of all its other tensors begin so.
+// The prefix of the names of all U-Net tensors outside its encoder.
 inline constexpr char kDecoder[] = "decoder.";
 
-// The edges of its input are multiples of this.
+// The width and height of the U-Net's input must be multiples of this.
 inline constexpr std::int64_t kUnetStride = 16;
-// Its first two stages describe each cell of this many pixels per edge by that many numbers.
+// The U-Net's first two stages give kUnetFeatures features per square of kUnetCell pixels a side.
 inline constexpr std::int64_t kUnetCell = 8, kUnetFeatures = 128;
 
 inline constexpr const char* kUnetAugment = "rotate,turns,light,blur:0.7,noise:0.03,colour";

@@ -11,16 +11,16 @@
 
 namespace frag::models {
 
-// [N, channels, H, W] -> [N, maps(), H - 1, W - 1], always in 32 bits: it magnifies small
-// differences between neighbours, which bfloat16 would lose.
+// Whitens 2x2 patches: [N, channels, H, W] -> [N, maps(), H - 1, W - 1]. Always in 32 bits, because
+// it magnifies small differences between neighbours, which bfloat16 would lose.
 class Whitening : public Layer {
  public:
-  // Until it is fitted, it passes the values of a patch on as they are.
+  // Until fit() is called, the layer outputs the values of each patch and their negatives.
   explicit Whitening(std::int64_t channels);
 
-  // Each value also comes with the opposite sign, so that an activation after it loses nothing.
+  // The output channels: each whitened value and its negative, so that an activation loses nothing.
   std::int64_t maps() const { return weight_.size(0); }
-  // As Model::fit_to().
+  // Fits the whitening to the batches of `next_batch`, which ends with an undefined tensor.
   void fit(const std::function<at::Tensor()>& next_batch);
 
   at::Tensor forward(const at::Tensor& x) override;
@@ -29,7 +29,7 @@ class Whitening : public Layer {
   std::int64_t operations() const override { return operations_; }
 
  private:
-  // Of a matrix whose rows are filters, and the mean patch.
+  // Sets weight and bias from a matrix whose rows are filters, and from the mean patch.
   void set(const at::Tensor& filters, const at::Tensor& mean);
 
   at::Tensor weight_, bias_;
