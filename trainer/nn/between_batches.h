@@ -7,9 +7,9 @@
 
 namespace frag::trainer {
 
-// While it lives, each network calls `check` before a batch of inference, on the thread that
-// computes the batch. An exception from it ends that inference. Ranks that share their batches do
-// not call it. Create and destroy it while no network computes, and have only one at a time.
+// While this object lives, each network calls `check` before a batch of inference, on the thread
+// that computes it. An exception from `check` ends that inference. Ranks that share their batches
+// do not call it. Create and destroy this object while no network computes; only one at a time.
 class BetweenBatches {
  public:
   explicit BetweenBatches(std::function<void()> check);

@@ -8,11 +8,11 @@
 
 namespace frag::trainer {
 
-// The GPUs that LibTorch finds, also those that cannot compute.
+// The number of GPUs that LibTorch finds, including those that cannot compute.
 int count_gpus();
-// "cuda:1"
+// LibTorch's name for the GPU with this index, such as "cuda:1".
 std::string name_of_gpu(int gpu);
-// Why the GPU fails in a small computation; empty if it does not. Each is tried once.
+// The error of a small test computation on the GPU; empty if it works. Each GPU is tested once.
 std::string problem_of_gpu(int gpu);
 
 struct DeviceChoice {
@@ -20,13 +20,12 @@ struct DeviceChoice {
   std::string reason = "the default";
 };
 
-// `wanted` is "cpu", "cuda:NUMBER", "cuda" (a usable GPU), or "auto" (the same, otherwise the
-// processor). The processes of one machine pass 0, 1, ... as their `turn`, and so take its GPUs in
-// turn. An unusable GPU is passed over with a note. Throws Errc::usage for another word, and if the
-// wanted GPU is absent or unusable.
+// Resolves `wanted`: "cpu", "cuda:NUMBER", "cuda" (any usable GPU), or "auto" (a usable GPU, else
+// the CPU). The processes of one machine pass 0, 1, ... as `turn`, and so get its GPUs round-robin.
+// Logs and skips unusable GPUs. Errc::usage for another word, or if the wanted GPU cannot be used.
 DeviceChoice choose_device(const std::string& wanted, int turn = 0);
 
-// True if LibTorch threw it because a GPU's memory is full.
+// True if LibTorch threw `error` because a GPU is out of memory.
 bool is_gpu_full(const std::exception& error);
 
 }  // namespace frag::trainer

@@ -11,15 +11,16 @@
 
 namespace frag::trainer {
 
-// What their names begin with.
+// The prefix of the tensors that a classifier of views stores in addition to its network.
 inline constexpr const char* kViewTensors = "views.";
-inline constexpr const char* kPixelTensors = "pixels.";  // instead, for a classifier of pixels
+inline constexpr const char* kPixelTensors = "pixels.";  // for a classifier of pixels instead
 inline constexpr const char* kTrainedTensors = "views.network.";
 inline constexpr const char* kFamiliarMean = "views.familiar.mean";
 inline constexpr const char* kFamiliarScale = "views.familiar.scale";
 inline constexpr const char* kFamiliarDirections = "views.familiar.directions";
 
-// Moves them out of `weights`. A user's module keeps its own tensors of such names.
+// Moves the tensors of the heads and the feature summary out of `weights`, and returns them. If the
+// model has none, tensors with such prefixes stay, because they belong to a user's module.
 inline rounds::ModelWeights take_view_tensors(rounds::ModelWeights& weights,
                                               const ModelCard& card) {
   const bool has_views = !card.views.empty() || weights.layout.find(kFamiliarDirections) != nullptr;

@@ -10,21 +10,21 @@
 
 namespace frag::trainer {
 
-// How a machine reaches that of rank 0. Both are numeric addresses.
+// The route from a machine to the machine of rank 0, as two numeric IP addresses.
 struct Route {
   std::string from;
   std::string to;
 };
 
-// Prefers IPv4, so that all ranks use one family. Sends nothing. Throws Errc::usage for an unknown
-// name, and Errc::unavailable if there is no route.
+// Looks up the route to `machine` without sending anything. Prefers IPv4, so that all ranks use one
+// family. Errc::usage for an unknown name; Errc::unavailable if there is no route.
 Route route_to(const std::string& machine);
 
 // Whether a numeric address is one of this machine.
 bool is_own_address(const std::string& address);
 
-// `routes` by rank. Ranks on the machine of rank 0 take the address at which other machines reach
-// it, unless that is only forwarded to it; the others take the start of their route.
+// The address at which `rank` accepts connections, given all ranks' `routes`: its route's start. On
+// rank 0's machine it is the address that other machines use, unless that is only forwarded.
 std::string address_to_announce(const std::vector<Route>& routes, std::size_t rank,
                                 bool (*is_own)(const std::string&) = is_own_address);
 

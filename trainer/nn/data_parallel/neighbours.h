@@ -11,8 +11,7 @@ namespace frag::trainer {
 // Ranks that their launcher bound to other processors do not count. Every rank must call it.
 int ranks_on_same_processors(Group& group);
 
-// The number of lower ranks on this machine, whichever launcher started them. Every rank must call
-// it.
+// The number of lower ranks on this machine, whatever their launcher. Every rank must call it.
 int local_rank(Group& group);
 
 }  // namespace frag::trainer

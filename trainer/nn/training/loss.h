@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The parts of a training step that depend on the task: how labels become the network's targets,
-// and the loss. Only for files that compute.
+// and the loss. Only for files that may include LibTorch.
 #pragma once
 
 #include <ATen/core/Tensor.h>
@@ -22,18 +22,18 @@ class Loss {
   Loss& operator=(const Loss&) = delete;
 
   virtual at::Tensor targets_of(const Batch& batch) const = 0;
-  // A target that adds nothing to the loss.
+  // The target value that the loss ignores (PyTorch's ignore_index).
   virtual std::int64_t no_label() const = 0;
-  // As the settings ask. It may change the targets too.
+  // Applies mixup or cutmix to a batch, as the settings ask. It may change `targets` too.
   virtual Mixture mix(const at::Tensor& pixels, at::Tensor& targets, std::uint64_t seed) const = 0;
-  // The classes are the second dimension of `logits`.
+  // The loss of a batch, as a scalar. The classes are the second dimension of `logits`.
   virtual at::Tensor of(const at::Tensor& logits, const at::Tensor& targets) const = 0;
-  // The number of fragments that are right, each of which may be so in part.
+  // The number of correctly classified fragments; for masks, pixel accuracy times the batch size.
   virtual double right(const at::Tensor& logits, const at::Tensor& targets) const = 0;
 
   at::Tensor class_weights{};  // undefined: all equal
-  at::Tensor shifts{};         // of the logits, by class; undefined: none
-  bool sums = false;           // instead of taking the mean, because other ranks have more
+  at::Tensor shifts{};         // added to the logits, by class; undefined: none
+  bool sums = false;           // sum instead of mean, because ranks share the batch
 
  protected:
   const TrainSettings& settings() const { return settings_; }
@@ -43,7 +43,7 @@ class Loss {
   const TrainSettings settings_;
 };
 
-// Every training passes here. Errc::usage for a setting that the card's task would ignore.
+// The loss for the card's target. Errc::usage for a setting that this loss would ignore.
 std::unique_ptr<Loss> loss_for(const ModelCard& card, const TrainSettings& settings);
 
 }  // namespace frag::trainer

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The step of Muon for a matrix (Jordan et al., "Muon: an optimizer for hidden layers in neural
-// networks", 2024). Only for files that compute.
+// The update of the optimizer Muon (Jordan et al., "Muon: an optimizer for hidden layers in neural
+// networks", 2024). Only for files that may include LibTorch.
 #pragma once
 
 #include <ATen/core/Tensor.h>
 
 namespace frag::trainer {
 
-// Whether the parameter is a matrix with a row per output. Filters of convolutions are.
+// Whether the parameter has several rows (outputs) and columns, as the filters of convolutions do.
 bool is_matrix(const at::Tensor& parameter);
 
-// Subtracts `rate` times `direction`, with all its singular values brought near 1 by three steps of
-// Newton and Schulz. With `fixed_norm`, the matrix is first scaled to rows of length 1 on average,
-// so that `rate` is relative to it.
+// Subtracts `rate` times `direction` from `parameter`, after three Newton-Schulz steps have brought
+// the direction's singular values near 1. With `fixed_norm`, `parameter` is first scaled to rows of
+// length 1 on average, so that `rate` is relative to its size.
 void move_orthogonally(const at::Tensor& parameter, const at::Tensor& direction, double rate,
                        bool fixed_norm);
 
