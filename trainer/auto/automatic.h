@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// From images to a classifier and a verdict, with the parts of cut, check, embed and eval
-// (docs/reference/auto.md).
+// Runs `fragtrain auto`: from labelled images to a model and its verdict (docs/reference/auto.md).
 #pragma once
 
 #include <vector>
@@ -17,13 +16,12 @@ struct MadeClassifier {
   Json record;  // the content of auto.json
 };
 
-// Tells what make_classifier() would do, and returns that with the keys of auto.json that are known
-// by then. It cuts the images into a temporary folder, and learns nothing.
+// A dry run: logs what make_classifier() would do, and returns the keys of auto.json that are known
+// by then. It cuts the images into a temporary folder, and trains nothing.
 Json plan_classifier(AutoRequest request);
 
-// Writes the model's folder. Notes, warnings and images
-// that are left out are told as events at once. After an error or a stop signal, the
-// same request continues with the features and rounds that were kept.
+// Trains a model and writes its folder. Notes, warnings and skipped images are logged as they come.
+// After an error or a stop signal, the same request resumes from the kept features and rounds.
 MadeClassifier make_classifier(const AutoRequest& request);
 
 }  // namespace frag::trainer
