@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Computes the features of items, at the scales and for the items that are asked for.
+// Computes the encoder's features of items on demand, scale by scale.
 #pragma once
 
 #include <map>
@@ -16,27 +16,27 @@
 
 namespace frag::trainer {
 
-// The numbers in `grid` of a source's views at that scale.
+// The numbers of the tiles in `grid` that serve as the views of `source` at `scale`.
 std::vector<std::uint64_t> tiles_to_view(const Catalog& catalog, std::uint32_t source,
                                          const Tiling& grid, const ViewScale& scale);
 
 class ItemEmbedder {
  public:
-  // All must outlive it; `network` is that of `keeper`. Items of Unit::fragment have one scale,
-  // which is themselves. A scale of the whole image that is `turned` shows it after a quarter turn.
+  // The arguments must outlive the embedder; `network` is that of `keeper`. Fragments have one
+  // scale, the fragment itself. A `turned` scale of the whole image shows it after a quarter turn.
   ItemEmbedder(const SourceStore& store, const Items& items, const std::vector<ViewScale>& scales,
                Network& network, FeatureKeeper& keeper, GridFeatures* grid = nullptr);
 
-  // As LearningSet::embed. Shows progress. Errors as read_source() and FeatureKeeper.
+  // Adds the features that `bags` lack for `rows` at `scales`. May throw if a source is unreadable.
   void embed(const ScaleList& scales, const ItemRows& rows, std::vector<Bags>& bags);
 
-  // Of the items that are computed at that scale: views of some of each class.
+  // A sample of the views computed so far at `scale`, with some items of each class.
   const FragmentSet& sample(std::size_t scale) const { return samples_[scale]; }
-  // As in Trial, once all items are computed at that scale.
+  // The channels' means and variances (Trial::moments). All items must be computed at `scale`.
   std::vector<float> moments(std::size_t scale) const;
 
  private:
-  // Of one image at one scale.
+  // What is computed for one image at one scale.
   struct Views {
     std::vector<float> features{}, moments{};
     std::optional<FragmentSet> sampled{};
@@ -59,12 +59,12 @@ class ItemEmbedder {
   FeatureKeeper& keeper_;
   GridFeatures* const grid_;
   const InputShape shape_;
-  const std::vector<bool> sampled_;  // per item
+  const std::vector<bool> sampled_;  // per item: whether it goes into `samples_`
   std::vector<FragmentSet> samples_;
   std::vector<std::vector<std::vector<float>>> moments_;  // by scale and item
 };
 
-// The mean features of all items at all scales. Arguments and errors as above.
+// Computes each item's features at each of `scales`, averaged over its views. One Bags per scale.
 std::vector<Bags> embed_items(const SourceStore& store, const Items& items,
                               const std::vector<ViewScale>& scales, Network& network,
                               FeatureKeeper& keeper);
