@@ -17,28 +17,27 @@ namespace frag::trainer {
 
 struct Comparison {
   Candidate chosen, usual;
-  std::size_t mistakes = 0;  // of the chosen one, among the held-out items
-  double hardest_pair = 0;   // the same, as in HeldOut
+  std::size_t mistakes = 0;  // of `chosen`, among the held-out items
+  double hardest_pair = 0;   // HeldOut::hardest_pair() of `chosen`
   std::size_t candidates = 1;
   bool tried_attention = false;
   bool tried_logistic = false;
-  std::map<std::size_t, double>
-      accuracies{};  // balanced, of each chosen member alone, by its scale
+  std::map<std::size_t, double> accuracies{};  // balanced, of each chosen member alone, by scale
 };
 
 class Chooser {
  public:
-  // It sees only `rows`, and holds out each of their folds in turn. `set` must outlive it.
+  // Cross-validates on `rows` alone, holding out each fold in turn. `set` must outlive the chooser.
   Chooser(const LearningSet& set, ItemRows rows);
 
   const ItemRows& rows() const { return rows_; }
-  // 0 if no item can be held out; the choice is then the usual one, and has no loss.
+  // The number of held-out groups. If it is 0, choose() returns the default heads without a loss.
   std::size_t tested_groups() const { return groups_; }
   std::size_t tested_items() const { return tested_.size(); }
 
-  // The scales must have the bags of all rows. It leaves the last depth and the usual scales only
-  // for a clear gain, because a choice from few items is noisy. No head is tried twice.
-  // A scale with ScaleRole::rotated gets no head: the first scale learns from it.
+  // Chooses depths and heads among `scales`, whose features must be computed for all rows. It
+  // departs from the last depth and the default scales only for a clear gain, since a choice from
+  // few items is noisy. Fits are cached. A rotated scale only adds examples to the first scale.
   Comparison choose(const ScaleList& scales);
 
  private:
@@ -48,7 +47,7 @@ class Chooser {
     double loss = 0;
   };
   using Heads = std::vector<const Tried*>;
-  using TriedAt = std::map<std::tuple<std::size_t, DepthRange, bool>, Tried>;  // as in Member
+  using TriedAt = std::map<std::tuple<std::size_t, DepthRange, bool>, Tried>;  // keys from Member
 
   template <class Fit>
   std::vector<std::vector<float>> cross_validate(const Member& member, std::uint32_t most_folds,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Scores of items from heads that have not seen them, and how to turn those into probabilities.
-// Pure functions. Items count as Labels::weights() says.
+// Rates and calibrates the scores of held-out items, weighted by Labels::weights(). Pure functions.
 #pragma once
 
 #include <span>
@@ -14,29 +13,29 @@ namespace frag::trainer {
 
 class HeldOut {
  public:
-  // Scores below are [rows, classes], row by row. There are none if `rows` is empty.
+  // Holds the labels of `rows`. The methods take scores as [rows, classes], row by row.
   HeldOut(const Labels& labels, const ItemRows& rows);
 
-  // What to add to each class's score, so that none is favoured.
+  // What to add to each class's score to make its mean 0. All are 0 if a class has no row.
   std::vector<float> shifts(std::span<const float> scores) const;
 
-  // The factor that makes logits of the scores, and the mean cross entropy of these.
+  // The inverse temperature that best turns scores into logits, and their mean cross entropy.
   struct Scaling {
     float factor = 1;
     double loss = 0;
   };
   Scaling scaling(std::span<const float> scores) const;
 
-  // That of these logits, as they are.
+  // The mean cross entropy of `logits` at a temperature of 1.
   double loss(std::span<const float> logits) const { return at(logits, 1).loss; }
 
   // The number of rows whose class does not have the highest score.
   std::size_t mistakes(std::span<const float> scores) const;
-  // The mean over the classes that occur, of the share of their rows without a mistake.
+  // The mean recall of the classes that occur.
   double balanced_accuracy(std::span<const float> scores) const;
 
-  // The largest cross entropy of the decision between two classes, which count equally. A guess has
-  // log(2).
+  // The cross entropy of `factor` * `scores` for the two classes that are hardest to tell apart,
+  // with both weighted equally. Guessing gives log(2).
   double hardest_pair(std::span<const float> scores, double factor) const;
 
  private:

@@ -11,8 +11,8 @@
 
 namespace frag::trainer {
 
-// A fold per item. The groups of all classes are clustered together, so that a look is held out of
-// all of them. A head would otherwise learn that it means another class.
+// Returns a fold per item, by clustering the groups' features. All classes are clustered together,
+// so that a look is held out of all of them; a head would otherwise take it for another class.
 std::vector<std::uint32_t> folds_of_similar(const LearningSet& set, const Candidate& chosen);
 
 }  // namespace frag::trainer

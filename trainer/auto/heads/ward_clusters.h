@@ -8,8 +8,8 @@
 
 namespace frag::trainer {
 
-// The cluster of each point, from 0, among at most `count`. Of many points, an even sample is
-// clustered, and the others join the nearest centre.
+// Forms at most `count` clusters, and returns the number of each point's, from 0. Of many points,
+// an even sample is clustered, and the others join the nearest centre.
 std::vector<std::uint32_t> ward_clusters(const std::vector<std::vector<float>>& points,
                                          std::size_t count);
 
