@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the history of the labels means for the verdict (docs/reference/evaluation.md).
+// Uses the history of the labels to keep the verdict unbiased (docs/reference/evaluation.md).
 #pragma once
 
 #include <cstdint>
@@ -16,28 +16,27 @@
 namespace frag::trainer {
 
 struct FairVerdict {
-  ItemRows rows;  // that it rests on
-  Trial trial;    // of these
+  ItemRows rows;  // the items that count in the verdict
+  Trial trial;    // of `rows` alone
   Verdict verdict;
 };
 
 class FairTest {
  public:
-  // `catalog` must outlive it.
+  // `catalog` must outlive the FairTest.
   FairTest(LabelHistory history, const Catalog& catalog)
       : history_(std::move(history)), catalog_(catalog) {}
 
-  // Empty unless the history gives a class to images that the catalogue lacks.
+  // A note on labelled images that the history names and the catalogue lacks; empty if none.
   std::string note_on_strangers() const;
 
-  // Whether a verdict on `some` of these sources has enough of the random sample, if one on all
-  // has.
+  // Whether `some` of `sources` keep enough randomly drawn and blind labels for a fair test.
   bool stays_fair(std::span<const std::uint32_t> sources,
                   std::span<const std::uint32_t> some) const;
 
-  // Judges those rows of `all`. If some images were chosen, it judges only the random sample, or
-  // else warns. A class that the sample lacks is tested on all its labels but accepted proposals.
-  // Reviewed predictions are tested only if there is nothing else, with a warning.
+  // Judges `rows` of `all`. If images were picked for labelling, only the random sample counts; if
+  // that is too small, it warns. A class that the sample lacks is tested on all its labels except
+  // accepted proposals. Reviewed predictions count only if there is nothing else, with a warning.
   FairVerdict judge(const Trial& all, ItemRows rows) const;
 
  private:

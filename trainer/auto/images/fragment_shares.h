@@ -12,8 +12,8 @@
 
 namespace frag::trainer {
 
-// Compares the shares that it gives some of the completely labelled parts of its own images with
-// their labels. New images would hardly fare better. Returns a warning if they are far off.
+// Compares the predicted area fractions with the labels, in well-labelled tiles of a few training
+// images; new images would hardly fare better. Returns a warning if they are far off.
 std::optional<VerdictWarning> test_fragment_shares(Classifier& classifier,
                                                    const LabelledImages& images);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The table map.csv of `fragtrain auto`: each item's place on the map and in its source.
+// Writes map.csv of `fragtrain auto`: each item's place on the similarity map and in its source.
 #pragma once
 
 #include <string>
@@ -11,7 +11,7 @@
 
 namespace frag::trainer {
 
-// A row per item of `trial`, which describes `learned`. docs/reference/auto.md has the columns.
+// The text of map.csv, with a row per item of `trial`. docs/reference/auto.md has the columns.
 std::string map_csv(const Learned& learned, const Trial& trial, const DatasetFolder& dataset);
 
 }  // namespace frag::trainer

@@ -10,8 +10,8 @@
 
 namespace frag::trainer {
 
-// For Trial::sketches; `trial` has its sources, groups and sizes. Fragments, tiny images and slides
-// get none. Errors as SourceStore::open_source().
+// Makes Trial::sketches for some items of each class; `trial` needs its sources, groups and sizes.
+// Fragments, tiny images and slides get none. Errors as SourceStore::open_source().
 std::vector<Sketch> sketch_items(const Trial& trial, const SourceStore& store);
 
 }  // namespace frag::trainer

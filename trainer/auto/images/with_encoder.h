@@ -20,25 +20,25 @@ namespace frag::trainer {
 struct EncoderTask {
   const DatasetFolder& dataset;
   ItemSources from;
-  Workload work;  // of those sources
+  Workload work;  // of the sources in `from`
   Unit unit = Unit::image;
   double seconds = 0;
   std::uint64_t seed = 1;
   EncoderRequest encoder;
   AskedViews asked;
-  std::span<const std::uint32_t> image_groups{};  // as in PreparedData
+  std::span<const std::uint32_t> image_groups{};  // per source: its group before any were detected
   bool natural_frequencies = false;
-  // Both or none: the grid that computes the features, and what it has of the dataset.
+  // Both or neither: the grid that computes the features, and its copy of the dataset.
   Grid* grid = nullptr;
   const GridData* on_grid = nullptr;
   std::optional<TuningOffer> tuning{};
-  ItemRows trial_rows{};  // whose labels may decide on that
+  ItemRows trial_rows{};  // the items whose labels may decide whether to fine-tune
 };
 
-// Those in which learn_with_encoder() measures.
+// The fold of each item in the cross-validation of learn_with_encoder().
 std::vector<std::uint32_t> folds_of_heads(const Items& items, std::uint64_t seed);
 
-// Tells the plan as choices, and computes no feature.
+// For a dry run: logs the plan, and computes no feature.
 void tell_plan(const Encoder& encoder, const EncoderTask& task);
 
 Learned learn_with_encoder(std::unique_ptr<Encoder> encoder, const EncoderTask& task);

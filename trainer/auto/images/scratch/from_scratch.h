@@ -12,10 +12,10 @@
 
 namespace frag::trainer {
 
-// Trains a network per fold, and one on all items, whatever their splits. `seconds` of two cores
-// become steps by fixed costs, so equal arguments and thread counts give equal weights. Adds the
-// choice "training". Throws Errc::interrupted after a stop signal, else as read_fragments().
-// If `curves` is given, that table is written after every epoch.
+// Trains a network per fold, and one on all items, whatever their splits. Fixed costs turn
+// `seconds` of two cores into steps, so equal arguments and thread counts give equal weights. Logs
+// the plan, and writes the learning curves to `curves`, if given, after every epoch. Throws
+// Errc::interrupted after a stop signal, else as read_fragments().
 Learned learn_from_scratch(Access& access, const Items& items, double seconds, std::uint64_t seed,
                            const std::filesystem::path& curves = {});
 

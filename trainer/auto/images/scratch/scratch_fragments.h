@@ -15,15 +15,15 @@ namespace frag::trainer {
 
 struct ScratchFragments {
   FragmentSet set;
-  // Per item, the fragments of `set` that it is classified by: upright ones, or the item itself.
+  // Per item, the indices in `set` of the fragments that classify it: upright ones, or itself.
   std::vector<std::vector<std::uint32_t>> of_items;
 };
 
 // A flag for each source of the catalogue: whether it belongs to an item.
 std::vector<bool> sources_of_items(const Catalog& catalog, const Items& items);
 
-// Takes about `per_source` fragments, at least 1, from each source of the items, whatever the
-// others hold. Throws Errc::bad_input if an item has no fragment, else as read_fragments().
+// Reads about `per_source` fragments, at least 1, from each source of the items, independently of
+// the other sources. Throws Errc::bad_input if an item has no fragment, else as read_fragments().
 ScratchFragments read_scratch_fragments(Access& access, const Items& items, InputShape shape,
                                         std::uint64_t per_source, std::uint64_t seed);
 

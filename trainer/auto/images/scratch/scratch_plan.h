@@ -17,13 +17,13 @@ inline constexpr char kScratchModel[] = "fast";
 struct ScratchPlan {
   std::uint32_t folds = 0;
   InputShape shape = {};
-  std::uint64_t per_source = 1;  // fragments that are read
-  std::uint64_t per_epoch = 1;   // fragments that are drawn from these
+  std::uint64_t per_source = 1;  // the fragments that are read from each source
+  std::uint64_t per_epoch = 1;   // the fragments that each epoch draws from those read
   TrainSettings settings = {};   // of each network
-  Choice choice = {};            // all this in words
+  Choice choice = {};            // the plan in words, for the log
 };
 
-// What two cores take for a step of a network with these multiply-adds, and of that model.
+// Seconds on two cores for a training step, given the multiply-adds per fragment or `fast`'s input.
 double seconds_of_step(std::int64_t operations, std::int64_t batch);
 double seconds_of_step(const InputShape& shape, std::size_t classes, std::int64_t batch);
 

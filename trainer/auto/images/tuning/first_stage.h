@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What `fragtrain auto` has learned before it tunes the encoder, so that a command which continues
-// the training need not choose and measure its heads again.
+// Saves the result of the first stage, so that a resumed fine-tuning need not repeat that stage.
 #pragma once
 
 #include <filesystem>
@@ -13,12 +12,12 @@
 
 namespace frag::trainer {
 
-// `key` stands for all that decides it, and `made` are its choices. The classifier is the
-// one that the model's folder has, or is about to get.
+// Saves `learned` and its choices `made` in the folder `model`, under a `key` that identifies all
+// their inputs. The classifier itself is not saved: it must be the one that the folder gets.
 void keep_first_stage(const std::filesystem::path& model, const std::string& key,
                       const Learned& learned, std::span<const Choice> made);
 
-// Tells its choices. Absent if there is none with that key, or if the classifier is another one.
+// Restores a first stage, and logs its choices. Absent if its key or the folder's model differs.
 std::optional<Learned> kept_first_stage(const std::filesystem::path& model, const std::string& key,
                                         Items items);
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The groups that the encoder is not tuned on. Pure function.
+// Chooses the groups that are held out of fine-tuning, to test it. Pure function.
 #pragma once
 
 #include <cstdint>
@@ -16,18 +16,17 @@ namespace frag::trainer {
 
 struct HeldBack {
   ItemRows rows;  // ascending
-  // Per row, one of kLeastHeldBackGroups parts, of whole groups and with about the classes' shares.
+  // For each of `rows`, one of kLeastHeldBackGroups folds, of whole groups and stratified by class.
   std::vector<std::uint32_t> parts;
 };
 
-// Whether the caller can work with these rows held back.
+// Whether the caller accepts that these rows are held out.
 using HeldBackTest = std::function<bool(const ItemRows&)>;
 
-// The first folds, until they have a sixth of the items and the least images; of many, about 2,000
-// items. Every class keeps half of its groups, and gives enough for an estimate if it can. If
-// that is too little for a verdict, more than a third of the items, or does not suit, other
-// groups are searched. That search knows neither seed nor folds, and alone decides whether there is
-// a result.
+// Holds out the first folds, until they have a sixth of the items and kLeastHeldBackImages; of many
+// items, about 2,000. Every class keeps half of its groups, and gives enough for an estimate if it
+// can. If that is too little for a verdict, over a third of the items, or refused by `suits`, other
+// groups are searched. The result is absent if that search, which ignores seed and folds, fails.
 std::optional<HeldBack> hold_back(const Items& items, std::uint64_t seed,
                                   const HeldBackTest& suits = {});
 

@@ -14,30 +14,29 @@ namespace frag::trainer {
 
 struct TrainingBudget {
   TunedFragments fragments;
-  ModelCard encoder;            // what decides its layers
-  Json weights = {};            // the keys of a job file that name them
-  std::uint64_t images = 0;     // that train
-  std::uint64_t held_back = 0;  // images
-  bool has_input = false;       // the user has stated that of the encoder
+  ModelCard encoder;            // describes the encoder's layers
+  Json weights = {};            // the keys of a job file that name the encoder's weights
+  std::uint64_t images = 0;     // the number of training images
+  std::uint64_t held_back = 0;  // the number of held-out images
+  bool has_input = false;       // the user has stated the encoder's input size
   bool natural_frequencies = false;
-  bool may_mix = false;  // bfloat16, on processors that have it
+  bool may_mix = false;  // mixed precision (bfloat16), on processors that have it
   Workforce workforce = {};
   std::uint64_t seed = 1;
-  std::uint64_t least_fragments = kLeastTunedFragments;  // whatever the time
+  std::uint64_t least_fragments = kLeastTunedFragments;  // to train on, however short the time
 };
 
-// Whether tuning can learn more than a head from that many images or fragments.
+// Whether `images` images give enough fragments for fine-tuning to beat a linear probe.
 bool has_enough_to_tune(const TunedFragments& fragments, std::uint64_t images);
 
-// These times are in seconds of two cores, with the test of the tuned network.
-// The least that is worth beginning.
+// Seconds on two cores for the shortest fine-tuning that is worth beginning, with its test.
 double least_training_seconds(const TrainingBudget& budget);
-// The least that is likely to gain more than further views of the frozen encoder do.
+// Seconds on two cores for the shortest fine-tuning that is likely to gain more than further views.
 double seconds_worth_views(const TrainingBudget& budget);
-// What that many fragments take.
+// Seconds on two cores to fine-tune on `fragments` fragments of `input` pixels, with the test.
 double training_seconds(const TrainingBudget& budget, std::int64_t input, std::uint64_t fragments);
 
-// The content of a job file without mirrors; `seconds` are at least the least.
+// The text of a job file, without mirrors, that fine-tunes for about `seconds` on two cores.
 std::string plan_training(const TrainingBudget& budget, double seconds, const std::string& name);
 
 }  // namespace frag::trainer

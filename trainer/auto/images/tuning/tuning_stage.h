@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The second stage of `fragtrain auto`: the encoder is tuned on rotated fragments in rounds, here
-// or on a grid, and joins the heads if held-out groups say that this is better.
+// The second stage of `fragtrain auto`: the encoder is fine-tuned on rotated fragments, locally or
+// on a grid, and is blended with the heads if that is better on held-out groups.
 #pragma once
 
 #include <filesystem>
@@ -25,29 +25,29 @@ struct TuningTask {
   AskedViews asked;
   bool natural_frequencies = false;
   Grid* grid = nullptr;  // null: it trains here
-  bool may_mix = true;   // as in TrainingBudget
+  bool may_mix = true;   // allows mixed precision (bfloat16)
 };
 
 class TuningStage final : public NetworkStage {
  public:
-  // `key` stands for all that decides the first stage. A training with the same one is resumed.
+  // `key` identifies all inputs of the first stage. A stopped training with this key is resumed.
   TuningStage(TuningTask task, const Encoder& encoder, std::string key);
 
-  // In seconds of two cores.
+  // Seconds on two cores for the shortest fine-tuning that is worth beginning.
   double least_seconds() const { return least_training_seconds(budget_); }
-  // For a run of those `minutes`. `has_time`: the user has given them.
+  // What fine-tuning would need in a run of `minutes`. `has_time`: the user has stated the time.
   TuningOffer offer(bool has_time, double minutes) const;
 
   // The job's dataset, which has the images of all items. The first call writes it.
   const GridData& data();
   const Items& items() const { return task_.items; }
-  // Those that are not held back.
+  // The items that are not held out.
   ItemRows training_rows() const;
   const std::string& key() const { return key_; }
   bool has_begun() { return has_job_begun(data(), key_, task_.folder); }
 
-  // It will train for about that time. If the network stays, it changes the classifier, and the
-  // probabilities of the held-out rows. `learned` must outlive it.
+  // Sets the stage to train for about `seconds`. If the tuned network helps, compare() updates the
+  // classifier and the held-out probabilities in `learned`, which must outlive the stage.
   void follow(Learned& learned, double seconds);
   void hold_out(const Train& train) override;
   void compare() override;
