@@ -14,28 +14,28 @@
 
 namespace frag::trainer {
 
-// What a plan is made for.
+// The data and the workers that a job is planned for.
 struct JobGround {
   const Access& access;
-  SampleSpec pool;  // that trains
+  SampleSpec pool;  // selects the training fragments
   Workforce workforce = {};
   double cores = 2;                                  // of all workers together
-  std::optional<std::int64_t> results_of_step = {};  // if the rule is asynchronous
-  bool has_epochs = false;  // its rounds are those of `frag fit`, which may be long
+  std::optional<std::int64_t> results_of_step = {};  // per update, if the rule is asynchronous
+  bool has_epochs = false;  // the rounds are epochs of `frag fit`, which may be long
 };
 
 class OpenKeys {
  public:
-  // `keys` are those of a job file, whose values are valid, and must outlive it. It removes
-  // "minutes", and reads the weights of "from". Errors as read_pretrained().
+  // Finds what the valid job file `keys` leaves open; `keys` must outlive this object. Removes the
+  // key "minutes", and may read the weights of "from". Errors as read_pretrained().
   explicit OpenKeys(Json& keys);
 
-  // Whether it leaves the network and its settings to the plan; and whether it leaves anything.
+  // Whether the plan chooses the network and its settings; any() also counts the training's length.
   bool include_network() const { return plans_network_; }
   bool any() const { return plans_network_ || plans_length_; }
 
-  // Adds the open keys, and changes none that is there. May download weights; errors as
-  // require_usual_weights() and Sampler.
+  // Adds the planned keys to the job, and changes none that is stated. May download weights; errors
+  // as require_usual_weights() and Sampler.
   void fill(const JobGround& ground);
 
  private:

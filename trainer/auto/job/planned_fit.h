@@ -10,7 +10,7 @@
 
 namespace frag::trainer {
 
-// A run that names its model keeps its usual epochs unless it has `minutes`. Errors as OpenKeys.
+// Plans what `config` leaves open. A named model keeps its default epochs unless `minutes` is set.
 FitConfig planned_fit(FitConfig config, std::optional<double> minutes, Access& access);
 
 }  // namespace frag::trainer

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A job file of the user's, completed by the plan (open_keys.h), for `submit`, `up` and `simulate`.
+// Completes a user's job file by the plan (open_keys.h), for `submit`, `up` and `simulate`.
 #pragma once
 
 #include <filesystem>
@@ -13,21 +13,21 @@
 namespace frag::trainer {
 
 struct JobVenue {
-  std::vector<std::string> places = {};  // of the dataset, instead of the job's mirrors
-  Workforce workforce = {};              // those that are there
+  std::vector<std::string> places = {};  // of the dataset; they replace the job's mirrors
+  Workforce workforce = {};              // the workers that are present
   bool is_grid = false;                  // each worker has a core of its own; else all share two
 };
 
 struct PlannedJob : JobFile {
-  std::filesystem::path plan_file = {};  // for the complete job; empty if nothing was planned
+  std::filesystem::path plan_file = {};  // where announce() writes all keys; empty: no plan
   Json mirrors = {};                     // as the file states them
 };
 
-// `table` is that of the file `path`. Errors as job_file_of() and OpenKeys.
+// Parses `table`, read from `path`, and plans its open keys. Errors as job_file_of() and OpenKeys.
 PlannedJob plan_job(JobTable table, const std::filesystem::path& path, const JobVenue& venue);
 
-// Tells the plan and its time, and writes the file of the plan. A round takes as long as this
-// process would for `tasks_in_turn` tasks. `where` ends the sentence: "on this machine".
+// Logs the job and its estimated time, and writes its `plan_file`. A round takes as long as this
+// process would for `tasks_in_turn` tasks. `where` ends the sentence, as "on this machine".
 void announce(const PlannedJob& job, const PreparedJob& prepared, double tasks_in_turn,
               const std::string& where);
 
