@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The cells of an image for which a preview has features, and the blocks of cells that are computed
-// together. An ordinary image is one block. Of a slide, only those are computed that have strokes
-// or are looked at. A value.
+// Divides an image into cells, which have features for a preview, and into blocks of cells. An
+// ordinary image is one block; of a slide, only the painted or viewed blocks are computed.
 #pragma once
 
 #include <array>
@@ -20,23 +19,22 @@ using PageBox = std::array<double, 4>;  // left, top, width and height, in pixel
 
 class PaintBlocks {
  public:
-  // If it `is_fine`, each pixel is a cell, and an image of over 1.6 megapixels has several blocks.
+  // With `is_fine`, each pixel is a cell, and an image of over 1.6 megapixels has several blocks.
   PaintBlocks(const SourcePixels& source, const PageInfo& page, bool is_fine = false);
 
-  // A cell has this many pixels of the source per edge, and the features of the one in its middle.
+  // The edge of a cell, in pixels of the source. A cell has the features of its middle pixel.
   std::int64_t step() const { return step_; }
   Box all_cells() const { return {0, 0, columns_, rows_}; }
   std::size_t size() const;
   Box cells_of(std::size_t block) const;
   PageBox on_page(const Box& cells) const;
 
-  // The blocks that a preview shows around that pixel of the page. They form a rectangle, row by
-  // row.
+  // The rectangle of blocks, row by row, to show around `place` on the page (default: the middle).
   std::vector<std::size_t> around(const std::optional<Point>& place) const;
 
-  // Whether a mask of that size shows the whole page, at its own or a smaller scale.
+  // Whether a mask of `width` x `height` shows the whole page, at full or at a smaller scale.
   bool fits(std::int64_t width, std::int64_t height) const;
-  // The value of that mask at each of the cells, row by row.
+  // The value of `mask`, which covers the page, at each of `cells`: one byte each, row by row.
   std::string values_in(const Image& mask, const Box& cells) const;
 
  private:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Shows what strokes would teach: the classes of an image, from a head that takes a moment to fit
-// (docs/scientists/workbench.md). One thread at a time.
+// Previews the classes that painted strokes would give an image, with a head that takes a moment to
+// fit (docs/scientists/workbench.md). One thread at a time.
 #pragma once
 
 #include <array>
@@ -22,32 +22,31 @@
 namespace frag::trainer {
 
 struct Preview {
-  // Grey, with the values of the strokes. Of a large image, it has every n-th pixel. Empty unless
-  // the strokes have two values.
+  // The predicted classes, as grey values of the strokes; for a large image, of every n-th pixel.
+  // Empty unless the strokes have at least two values.
   Image values;
-  PageBox box{};   // that it covers
-  PageBox used{};  // what the crop leaves; on a slide, `box` is only a part of it
-  // Of the objects that it shows, in pixels.
+  PageBox box{};   // the part of the page that `values` covers
+  PageBox used{};  // the page within the crop; on a slide, `box` is only a part of it
+  // The area of each object in the preview, in pixels.
   std::vector<std::int64_t> areas{};
 };
 
-// A preview then has every pixel, and only the outlines of the objects that `predict --separate`
-// would find.
+// Asks for a preview at full resolution that outlines what `predict --separate` would find.
 struct PaintedObjects {
-  std::uint8_t background = 0;  // its value in the strokes; all others are objects
+  std::uint8_t background = 0;  // the strokes' value for background; all others are objects
   double least_area = 0;
 };
 
 class Painter {
  public:
-  // `strokes` is a pattern for masks, as in a recipe. Errors as Unlabelled.
+  // `strokes` is the pattern of the masks' file names, as in a recipe. Errors as Unlabelled.
   Painter(const LabellingRequest& request, std::string strokes,
           std::optional<PaintedObjects> objects = {});
 
-  // Reads the masks that have changed. The result follows from the images and the masks alone. Of
-  // a slide, it shows the part around that pixel of the page, or else around its middle.
-  // Errc::not_found for an unknown image. Errc::bad_input for one with several pages, and for a
-  // mask that is not grey or has other proportions.
+  // Rereads changed masks, and predicts the image `name`; of a slide, the part around `place`
+  // (default: the middle). The result depends only on images and masks. Throws Errc::not_found for
+  // an unknown image, and Errc::bad_input for one with several pages, or for a mask that is not
+  // grey or has other proportions.
   Preview preview(const std::string& name, const std::optional<Point>& place = {});
 
  private:
@@ -58,15 +57,15 @@ class Painter {
   };
   // Some painted cells of a block.
   struct Sample {
-    std::string digest;                               // of the values of all its cells
-    std::map<std::uint8_t, std::vector<float>> rows;  // their features, by value
+    std::string digest;  // of the mask's values in all cells of the block
+    std::map<std::uint8_t, std::vector<float>> rows;  // the cells' features, by painted value
   };
   struct Strokes {
-    std::string digest;  // of their file
+    std::string digest;  // of the mask's file
     std::map<std::size_t, Sample> blocks;
   };
   struct Taught {
-    std::vector<std::uint8_t> values;  // by the head's classes; empty unless there are two
+    std::vector<std::uint8_t> values;  // the stroke value of each class; empty if fewer than two
     Perceptron head;
   };
 
@@ -87,11 +86,11 @@ class Painter {
   const std::optional<PaintedObjects> objects_;
   Unlabelled images_;
   PixelClassifier made_;          // without a head
-  std::list<Features> features_;  // of the last blocks, the newest first
+  std::list<Features> features_;  // a cache of recent blocks, the newest first
   std::uint32_t open_source_ = 0;
-  std::shared_ptr<const DecodedSource> pixels_;  // of that source; null at first
+  std::shared_ptr<const DecodedSource> pixels_;  // of `open_source_`; null at first
   std::map<std::string, Strokes> strokes_;       // by image
-  std::optional<Taught> taught_;                 // by these strokes
+  std::optional<Taught> taught_;                 // the head for the current `strokes_`
 };
 
 }  // namespace frag::trainer

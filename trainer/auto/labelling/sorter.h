@@ -15,40 +15,41 @@
 
 namespace frag::trainer {
 
-// What does not depend on the labels. Each vector has an entry per image.
+// The images of a Sorter, with what does not depend on their labels. Vectors are by image.
 struct ImageLayout {
   std::vector<std::string> names;  // ascending
   std::vector<std::string> digests;
-  std::vector<float> map;  // as neighbour_map() gives it
+  std::vector<float> map;  // the similarity map, [images, 2] within [0, 1]
   Clusters clusters;
 };
 
 struct Sorting {
-  std::vector<std::string> classes;      // that proposals learn from
+  std::vector<std::string> classes;      // those that can be proposed
   std::vector<const PastLabel*> labels;  // per image; null: it has none
-  // Per image. None for one with a label, for the sample, and with fewer than two classes.
+  // Each image's index into `classes`. Absent if labelled, in the sample, or with only one class.
   std::vector<std::optional<std::uint32_t>> proposed;
-  std::vector<float> margins;     // by which a proposal leads the next class, on a scale of about 1
-  ItemRows next;                  // all images that are open, the most useful first
-  std::size_t varied = 0;         // of these, the first ones stand for clusters without a label
-  ItemRows sample;                // its images that have no label yet, in the order to label them
-  std::size_t tested = 0;         // its images that have a class
-  std::size_t untested = 0;       // those that are left out
-  std::optional<Estimate> right;  // the share of tested ones that would be proposed rightly
+  std::vector<float> margins;  // per image: the proposal's lead over the next class, up to about 1
+  ItemRows next;               // unlabelled images outside the sample, the most useful first
+  std::size_t varied = 0;      // how many at the start of `next` stand for unlabelled clusters
+  ItemRows sample;             // the unlabelled images of the random test sample, in order
+  std::size_t tested = 0;      // the images of the sample that have a class
+  std::size_t untested = 0;    // the images of the sample that a person has left out
+  std::optional<Estimate> right;       // the accuracy of the proposals on the tested images
   std::vector<std::string> strangers;  // paths in the history that are no image here
 };
 
 class Sorter {
  public:
-  // Computes the features that are not kept, in about `seconds` on two cores. Errors as Unlabelled,
-  // and Errc::unavailable without an encoder.
+  // Computes the features that are not cached, in about `seconds` on two cores, and clusters the
+  // images. Errors as Unlabelled, and Errc::unavailable without an encoder.
   Sorter(const LabellingRequest& request, double seconds);
 
   const ImageLayout& layout() const { return layout_; }
   const PreparedData& data() const { return images_.data; }
   const std::vector<std::string>& notes() const { return images_.notes; }
 
-  // The result points into `history`. Proposals never learn from the sample.
+  // Proposes classes and ranks the images to label next. Proposals never learn from the test
+  // sample. The result points into `history`.
   Sorting sort(const LabelHistory& history) const;
 
  private:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A sorting for programs and for people (docs/scientists/workbench.md). Pure functions.
+// Writes a Sorting as JSON, CSV or text (docs/scientists/workbench.md). Pure functions.
 #pragma once
 
 #include <string>
@@ -10,7 +10,7 @@
 namespace frag::trainer {
 
 Json to_json(const Sorting& sorting, const ImageLayout& layout);
-// The images to label next come first, then the sample, then those with a label.
+// CSV with a row per image: those to label next, then the test sample, then the labelled ones.
 std::string sorting_csv(const Sorting& sorting, const ImageLayout& layout);
 std::string format_sorting(const Sorting& sorting, const ImageLayout& layout);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A folder of images without classes, stored as `fragtrain auto` would store it. So both see the
-// same pixels, and share their features.
+// A folder of images without classes, stored as `fragtrain auto` would store it. So labelling and
+// training see the same pixels, and share their features.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +20,7 @@ inline constexpr std::size_t kMostUnlabelled = 50'000;
 
 struct LabellingRequest {
   std::filesystem::path images;
-  std::filesystem::path folder;  // to write
+  std::filesystem::path folder;  // for the dataset that is written
   std::filesystem::path recipe;  // its labels and groups are not used; empty: none
   EncoderRequest encoder{.from = "", .joins_mean = true};
   bool from_scratch = false;
@@ -28,8 +28,8 @@ struct LabellingRequest {
 };
 
 struct Unlabelled {
-  // Tells the images that are left out, and any notes. Errc::usage if `folder` has other files,
-  // and for more than kMostUnlabelled images; others as prepare_data().
+  // Cuts the images, opens the encoder, and logs skipped images and notes. Throws Errc::usage if
+  // `request.folder` has other files, or above kMostUnlabelled images; else as prepare_data().
   Unlabelled(const LabellingRequest& request, Target target);
 
   const Catalog& catalog() const { return data.folder->catalog(); }
@@ -38,7 +38,7 @@ struct Unlabelled {
   std::map<std::string, std::vector<std::uint32_t>> sources_of_files;
   std::unique_ptr<Encoder> encoder;  // null: `problem` says why there is none
   std::string problem;
-  std::vector<std::string> notes;  // on the folder
+  std::vector<std::string> notes;  // on files that were left out of the folder
 };
 
 }  // namespace frag::trainer
