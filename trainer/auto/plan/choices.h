@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What `fragtrain auto` found or decided, and why. Any thread.
+// Logs what `fragtrain auto` has found or decided, and why. Thread-safe.
 #pragma once
 
 #include <string>
@@ -15,10 +15,10 @@ struct Choice {
   std::string topic;       // one word: "tile"
   std::string chosen;      // "128 px"
   std::string reason;      // "half of the usual shorter edge"
-  bool is_detail = false;  // although its topic is usually shown
+  bool is_detail = false;  // log it as a detail, even if its topic is shown by default
 };
 
-// What concerns only the method is told as a detail.
+// Logs `choice` as an event. One that concerns only the method is marked as a detail.
 void tell_choice(const Choice& choice);
 
 std::vector<Choice> choices_in(const Transcript& told);

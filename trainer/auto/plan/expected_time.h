@@ -10,10 +10,9 @@
 
 namespace frag::trainer {
 
-// Cutting, and finding the groups.
+// Announces the expected time of cutting the images and finding their groups.
 void expect_preparation(const Workload& work);
-// The features of all views and their heads. `viewed` counts the images or fragments whose features
-// this machine computes.
+// Announces the time of features, heads and report; `viewed` items are embedded on this machine.
 void expect_views(const Workload& work, const EncoderCosts& encoder, const ViewBudget& budget,
                   std::size_t viewed);
 

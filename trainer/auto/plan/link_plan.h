@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The files of the jobs of `fragtrain auto`, and how they fit the links of a grid.
-// Pure: no clock is read.
+// Writes the job files of `fragtrain auto`, and fits their rounds to the workers' links. Pure.
 #pragma once
 
 #include <cstdint>
@@ -14,21 +13,21 @@
 
 namespace frag::trainer {
 
-// Those that train a job.
+// The workers that train a job.
 struct Workforce {
   std::int64_t workers = 1;
-  // Of those that have measured theirs. nullopt: the job does not travel.
+  // The speeds of the workers that have measured their link. nullopt: the job runs locally.
   std::optional<std::vector<rounds::Link>> links = {};
-  bool prefers_whole_numbers = false;  // it uses few bits only if the links are too slow without
+  bool prefers_whole_numbers = false;  // send uncompressed weights unless the links are too slow
 };
 
-// What a node does in a round if links cost nothing.
+// The round that a node would have if transfers took no time.
 struct UsualRound {
   double steps = 0;
   double all_steps = 0;        // of a node, in all rounds
   double seconds_of_step = 0;  // on two cores
-  std::int64_t weights = 0;    // that change, roughly
-  bool refines = false;        // it only adjusts a trained network, at a lower rate
+  std::int64_t weights = 0;    // about how many weights change
+  bool refines = false;        // the job only adjusts a trained network, at a lower rate
 };
 
 struct RoundPlan {
@@ -37,14 +36,14 @@ struct RoundPlan {
   std::string text = {};
 };
 
-// Lengthens the round until its transfers take a small share of it, for the slowest link that a
-// quorum needs.
+// Chooses the compression, and lengthens the round until its transfers take a small share of it on
+// the slowest link that a quorum needs.
 RoundPlan plan_round(const UsualRound& usual, const Workforce& workforce);
 
-// The keys as TOML, with a table for each object among them.
+// Formats `keys` as TOML, with a table for each object among them.
 std::string toml_text(const Json& keys);
 
-// A job file with these keys, and those of [local], [sample] and [rule].
+// The text of a job file with the top-level `keys`, and the tables [local], [sample] and [rule].
 std::string job_text(const Json& keys, const Json& local, const Json& sample, const Json& rule);
 
 }  // namespace frag::trainer

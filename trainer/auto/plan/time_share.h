@@ -8,20 +8,20 @@
 
 namespace frag::trainer {
 
-// Times are in seconds of two cores.
+// Decides whether fine-tuning fits into a run. Times are in seconds on two cores.
 struct TimeShare {
-  // What the first stage takes if it is given that time. With 0, it has its cheapest view alone.
+  // The time that the first stage takes with a given budget; for 0, with its cheapest view alone.
   std::function<double(double)> planned;
   double least_tuning = 0;
-  // Tuning takes the place of further views only if they need this long. Absent: never.
+  // Tuning replaces further views only if skipping them saves this much time. Absent: never.
   std::optional<double> least_spared;
 
-  // Of the `seconds` of a run that may tune, those for which the views are planned.
+  // The part of a run of `seconds` that the views may take, if the run may also tune.
   static double of_views(double seconds);
 
   bool pays_to_spare(double seconds) const;
   bool fits_after_views(double seconds) const;
-  // The first whole number of minutes, each of that many seconds, with which one of these holds.
+  // The least whole minutes in which tuning fits after the views or, if `may_spare`, replaces them.
   double least_minutes(double seconds_per_minute, bool may_spare) const;
 };
 

@@ -18,10 +18,10 @@ struct Workload {
   std::vector<ImageSize> images;
   std::size_t classes = 2;
   bool searches_groups = true;
-  bool measures_twice = false;             // by the groups that were found, and by image
-  bool may_tune = false;                   // the cheapest view decides on that
-  bool measures_similar = false;           // also with similar images held out together
-  std::optional<std::size_t> groups = {};  // their number, if they have the classes
+  bool measures_twice = false;    // cross-validates by the detected groups, and again by image
+  bool may_tune = false;          // a trial of the cheapest view may decide to fine-tune
+  bool measures_similar = false;  // also tests with similar images held out together
+  std::optional<std::size_t> groups = {};  // their number, if groups are what is classified
 };
 
 }  // namespace frag::trainer
