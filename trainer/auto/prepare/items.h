@@ -25,13 +25,13 @@ struct Item {
 struct Items {
   Unit unit = Unit::image;
   std::vector<Item> all;
-  // Per item, from 0 without gaps; a group is in one fold. May be empty: no item is held out.
+  // Each item's fold, from 0 without gaps; a group is in one fold. Empty: no item is held out.
   std::vector<std::uint32_t> folds;
 };
 
 const char* name_of(Unit unit);
 
-// `groups` has the group of each source of the catalogue; `sources` are those to take.
+// The `sources` to make items from. `groups` has the group of every source of the catalogue.
 struct ItemSources {
   const Catalog& catalog;
   std::span<const std::uint32_t> groups;
@@ -39,22 +39,22 @@ struct ItemSources {
   std::span<const std::string> own_groups{};  // of each source, before copies were united
 };
 
-// Those of one split; empty: of all. Throws Errc::not_found if there are none.
+// The sources in the comma-separated `split`; empty: all. Errc::not_found for an unknown split.
 std::vector<std::uint32_t> sources_in(const Catalog& catalog, const std::string& split);
 
 std::vector<ImageSize> sizes_of(const ItemSources& from);
 
 Items image_items(const ItemSources& from);
-// One for each of the own groups. Throws Errc::bad_input if it has several classes.
+// One item per group in `from.own_groups`. Throws Errc::bad_input if a group has several classes.
 Items group_items(const ItemSources& from);
-// At most `most` fragments, in ascending order: as evenly over the classes as they allow, and
-// within a class over the sources.
+// Picks at most `most` fragments as items, in ascending order. They are spread as evenly as
+// possible over the classes, and within a class over the sources.
 Items fragment_items(const ItemSources& from, std::uint64_t most);
 
 // Whether at least two classes have enough groups to estimate the accuracy.
 bool can_be_measured(const Items& items);
 
-// At most `most` folds, which share each class as evenly as its groups allow.
+// Assigns each item one of at most `most` folds, stratified by class, with groups kept together.
 std::vector<std::uint32_t> folds_of(const Items& items, std::size_t most, std::uint64_t seed);
 
 }  // namespace frag::trainer

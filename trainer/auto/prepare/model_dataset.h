@@ -8,13 +8,12 @@
 
 namespace frag::trainer {
 
-// Whether the dataset has none of the names in `scan`, but may be replaced: all images have moved,
-// or `force` allows it. Errc::usage if it is one of other images, or has foreign files.
+// Whether `dataset` has no file name of `scan`, but may be replaced, because its images were
+// renamed or `force` is set. Errc::usage if it is a dataset of other images, or has foreign files.
 bool holds_renamed(const std::filesystem::path& dataset, const SourceScan& scan, bool force);
 
-// Updates the dataset if it was cut in the same way, so that its sources keep their splits, or else
-// cuts it. Either way it then has just the images, classes and groups that a cut would give it, in
-// the same order.
+// Updates the dataset if it was cut with the same settings, so that its sources keep their splits;
+// else cuts it anew. Either way, its images, classes, groups and order are those of a fresh cut.
 CutResult cut_or_update(const CutOptions& options);
 
 }  // namespace frag::trainer

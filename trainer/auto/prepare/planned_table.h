@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a dry run shows of the table of images. Any thread.
+// Shows the table of images in a dry run. Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -9,8 +9,8 @@
 
 namespace frag::trainer {
 
-// Tells the specimens and five rows. If `folder` is not empty, it writes the table there. Errors as
-// write_table(); Errc::usage if `data` is a dataset then.
+// Logs the specimens and five rows of the table of images, and writes it into `folder` if that is
+// given. Errors as write_table(); Errc::usage for a `folder` if the input was already a dataset.
 void tell_table(const PreparedData& data, const std::filesystem::path& folder);
 
 }  // namespace frag::trainer

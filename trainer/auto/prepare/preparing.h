@@ -19,7 +19,7 @@ namespace frag::trainer {
 // and copy_dataset().
 PreparedData prepare_data(const DataRequest& request, const std::filesystem::path& model);
 
-// {"name", "reason"} of each.
+// A JSON array with the "name" and "reason" of each skipped image.
 Json skipped_json(const std::vector<SkippedImage>& skipped);
 
 }  // namespace frag::trainer

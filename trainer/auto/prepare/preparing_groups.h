@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The part of prepare_data() that takes the groups, and tells the user about them.
+// The part of prepare_data() that settles the groups, and logs them.
 #pragma once
 
 #include <filesystem>
@@ -9,14 +9,13 @@
 
 namespace frag::trainer {
 
-// For a dataset that is already cut. Warns of groups in two splits. Changes no file.
+// Finds the groups of an existing dataset, with a warning if one spans splits. Changes no file.
 SourceGroups find_groups_of_dataset(const DatasetFolder& folder, const DataRequest& request);
 
-// Fills the groups of `data`.
+// Copies `groups` into the fields of `data`, and logs them with their notes and warnings.
 void take_groups(const SourceGroups& groups, PreparedData& data);
 
-// Writes the table with which a cut gives the groups of this dataset, or removes it if the cut
-// needs none.
+// Writes the table for `frag cut --groups` that repeats these groups, or removes it if unneeded.
 void write_groups(const std::filesystem::path& file, const DataRequest& request,
                   const SourceGroups& groups, const SourceTable& sources);
 

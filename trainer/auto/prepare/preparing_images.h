@@ -14,12 +14,11 @@ namespace frag::trainer {
 // Whether `path` is `folder` or lies below it. Neither has to exist.
 bool lies_within(const std::filesystem::path& path, const std::filesystem::path& folder);
 
-// Errc::bad_input with the way out if there are fewer than two.
+// Throws Errc::bad_input, with a remedy and the `hints`, if there are fewer than two `classes`.
 void require_two_classes(const std::vector<std::string>& classes, const LabelRule& rule,
                          const std::vector<std::string>& hints = {});
 
-// Cuts asked.places.front() into the model's dataset, and fills all of `data` except its groups,
-// which it returns.
+// Cuts asked.places.front() into the model's dataset. Returns the groups; fills the rest of `data`.
 SourceGroups cut_for_model(const DataRequest& asked, const std::filesystem::path& model,
                            PreparedData& data);
 

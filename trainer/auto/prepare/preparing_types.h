@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What prepare_data() takes and gives. Values.
+// The request and the result of prepare_data(). Values.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@
 
 namespace frag::trainer {
 
-// In the model's folder.
+// The files that prepare_data() writes into the model's folder, and the recipe's first line.
 inline constexpr const char* kModelDataset = "dataset.frag";
 inline constexpr const char* kModelRecipe = "recipe.toml";
 inline constexpr const char* kRecipeTitle = "# frag cut IMAGES NAME.frag --recipe recipe.toml";
@@ -32,44 +32,44 @@ inline constexpr const char* kModelGroups = "dataset.frag.groups.csv";  // for f
 
 struct DataRequest {
   std::vector<std::string> places;  // one folder of images, one dataset folder, or mirrors
-  // The next three are those of a CutRequest. Only `groups` may come with a dataset.
+  // A recipe file, keys that override it, and a table of groups. A dataset takes only `groups`.
   std::filesystem::path recipe{};
   std::vector<std::pair<std::string, std::string>> keys{};
   std::filesystem::path groups{};
   bool force = false;                   // replace a dataset of other images in the model's folder
-  std::optional<std::uint64_t> seed{};  // of the split, if it cuts
-  bool keeps_groups = false;            // the dataset does not get the united groups of copies
+  std::optional<std::uint64_t> seed{};  // of the splits, if images are cut
+  bool keeps_groups = false;            // store the given groups, without uniting those of copies
   std::function<void()> before_writing = [] {};  // called once, when the images are accepted
   bool allows_one_class = false;
-  bool updates = true;  // else it always cuts, so that the dataset's id depends only on the images
+  bool updates = true;  // false: always cut anew, so that the dataset's id depends only on images
   bool independent = false;            // do not look for overlaps and hidden specimens
-  std::vector<std::string> classes{};  // if they are known, they tell the survey their level
-  bool surveys_layout = true, surveys_pixels = true;  // the second needs the first
-  std::string command{};     // as the user typed it, for a refusal to complete
+  std::vector<std::string> classes{};  // if known, they tell the survey which folders are classes
+  bool surveys_layout = true, surveys_pixels = true;  // `surveys_pixels` needs `surveys_layout`
+  std::string command{};     // as the user typed it; the answers to a question extend it
   std::string key{};         // equal for requests that train the same, however they were typed
-  bool blends_dyes = false;  // an encoder takes at most three channels
-  // But the network of that task takes all.
+  bool blends_dyes = false;  // blend more dyes into the three channels that an encoder takes
+  // Whether the task's network takes all dyes as channels, which overrides `blends_dyes`.
   std::function<bool(Target)> keeps_dyes = [](Target) { return false; };
-  // Called once, before the images are cut and grouped. Its groups are not known yet.
+  // Called once before the images are cut and grouped, to announce the time that the work takes.
   std::function<void(const Workload&, const Recipe&)> before_working = [](auto&&...) {};
-  // Masks that the survey finds, or that the keys name, make a classifier of pixels, unless the
-  // search is `always`; then `target` decides.
+  // When to look for masks. Unless it is `always`, masks that are found or named override `target`
+  // with Target::pixel.
   MaskSearch masks = MaskSearch::never;
   Target target = Target::item;
-  std::function<void(Target)> check_target = [](Target) {};  // once it is known, before the cut
-  // The table of labels may be their history too, and need not list all images.
+  std::function<void(Target)> check_target = [](Target) {};  // called before the cut; may throw
+  // The table of labels may also be their history, and then need not list all images.
   bool has_history = false;
-  std::string usual_split = "train";  // of images that state none
-  Decoder decoder = kNewestDecoder;   // that of a model or job which the images are for
+  std::string usual_split = "train";  // the split of images that state none
+  Decoder decoder = kNewestDecoder;   // of the model or job that the images are for
 
-  bool keeps_rows = false;  // for PreparedData::rows
+  bool keeps_rows = false;  // fill PreparedData::rows
 
   bool may_search_groups(const Recipe& settled) const {
     return groups.empty() && settled.group.empty();
   }
 };
 
-// The table of images before its specimens are known, and what has filled it.
+// What a dry run needs to write the table of images: the survey, its folder and its recipe.
 struct PreparedRows {
   Survey survey;
   std::filesystem::path images;
@@ -77,24 +77,24 @@ struct PreparedRows {
 };
 
 struct PreparedData {
-  std::optional<PreparedRows> rows;  // on request, if images were cut
+  std::optional<PreparedRows> rows;  // only with DataRequest::keeps_rows, if images were cut
   std::unique_ptr<const DatasetFolder> folder;
-  std::vector<std::uint32_t> groups;     // per source, from 0, with all that was found united
+  std::vector<std::uint32_t> groups;     // per source, from 0; detected copies and specimens united
   std::vector<std::string> group_names;  // by number
   bool stated_groups = false;            // the user's own groups join several sources
-  std::vector<Column> columns;           // values per source
+  std::vector<Column> columns;           // the table's further columns, with values per source
   std::vector<SkippedImage> skipped;
   std::vector<std::string> own_groups;  // per source, before copies are united
   std::vector<SourcePair> copies;
-  // As `groups`, but without overlaps and hidden specimens. Empty if there are none.
+  // Per source, its group if only copies are united, not overlaps or specimens. Empty: as `groups`.
   std::vector<std::uint32_t> image_groups;
   bool stated_tile = false, stated_angles = false;  // by the user, for the images that were cut
   bool searched_groups = false;
-  bool unknown_specimens = false;  // see SourceGroups::are_unknown
+  bool unknown_specimens = false;  // none were stated, and most images were placed in none
   Target target = Target::item;
-  bool has_kept_dyes = false;  // for a network; an encoder needs them blended
+  bool has_kept_dyes = false;  // the dyes were not blended, so only a U-Net can take them
 
-  // Then the labels are masks, and tiles have no classes that matter.
+  // Whether the task predicts maps. The labels are then masks, and tiles' classes do not matter.
   bool is_for_maps() const { return task_of(target).has_maps; }
 };
 

@@ -9,8 +9,8 @@
 
 namespace frag::trainer {
 
-// In micrometres per pixel: the coarsest that the outlines allow. It reads no pixels, and tells its
-// choice. Absent if the slides keep their full resolution, at which they were surveyed.
+// Chooses and logs the coarsest micrometres per pixel that the annotations allow, without reading
+// pixels. Absent if the slides keep their full resolution, at which they were surveyed.
 std::optional<double> resolution_for_slides(const Survey& survey, const LabelRule& labels);
 
 }  // namespace frag::trainer
