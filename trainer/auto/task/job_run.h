@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Runs a job of `fragtrain auto` on this machine or on a grid, so that the same command continues
-// it after a stop.
+// Runs a job of `fragtrain auto` locally or on a grid, so that the same command can resume it.
 #pragma once
 
 #include <cstdint>
@@ -18,23 +17,23 @@ namespace frag::trainer {
 
 struct NetworkJob {
   const GridData& data;
-  std::string key;    // stands for all that decides it, besides the data and the number of workers
-  std::string phase;  // names its progress
-  // The text of its file. A job that has begun keeps that, however many workers there are now.
+  std::string key;    // identifies all inputs besides the data and the number of workers
+  std::string phase;  // the name of its progress bar
+  // Makes the text of the job file. A resumed job keeps its file, even if the workers have changed.
   std::function<std::string(const std::string& name, const Workforce&)> plan;
-  std::function<void(const JobFile&)> begin;
-  std::function<void(const std::string& weights)> take;  // their last version
+  std::function<void(const JobFile&)> begin;             // called before the training
+  std::function<void(const std::string& weights)> take;  // receives the final weights
 };
 
-// `folder` gets its file and its progress. `grid` may be null.
+// Trains or resumes `job` on `grid`, or locally if that is null. `folder` keeps file and progress.
 void run_job(const NetworkJob& job, const std::filesystem::path& folder, Grid* grid);
 bool has_job_begun(const GridData& data, const std::string& key,
                    const std::filesystem::path& folder);
 
-// In all its rounds.
+// The fragments that all nodes of `job` draw in all its rounds.
 std::uint64_t fragments_of(const rounds::JobSpec& job);
 
-// Tells their number as a choice, and returns it.
+// Logs the number of the grid's workers as a choice, and returns it.
 std::int64_t tell_workers(Grid& grid);
 
 }  // namespace frag::trainer

@@ -11,9 +11,9 @@
 
 namespace frag::trainer {
 
-// The sources of the splits `named`, as in "train,val"; empty: of all splits. Unless it is named,
-// the split test stays out, with all images that share a group with it, of which a note tells.
-// Errc::not_found for an unknown split; Errc::usage if nothing remains.
+// The sources of the splits `named`, as in "train,val"; empty: of all. Unless it is named, the
+// split test is left out, and so are images that share a group with it, which a note reports.
+// Throws Errc::not_found for an unknown split, and Errc::usage if nothing remains.
 std::vector<std::uint32_t> learned_sources(const PreparedData& data, const std::string& named);
 
 }  // namespace frag::trainer

@@ -19,7 +19,7 @@
 
 namespace frag::trainer {
 
-// What the first step has made. It outlives the task.
+// The request and its prepared data, which a task is made from. They outlive the task.
 struct Prepared {
   const AutoRequest& request;
   const Transcript& told;
@@ -28,10 +28,10 @@ struct Prepared {
   const LabelHistory& history;
   Grid* grid;                        // null: this machine computes alone
   std::optional<Pretrained>& named;  // the weights of --from, until the task takes them
-  std::optional<Choice> no_network;  // why none is trained, if an earlier plan has found that
+  std::optional<Choice> no_network;  // why no network is trained, if that is already known
 };
 
-// A network that may improve on the first model, and changes that of its task if it does.
+// The second stage of a task: it trains a network, which updates the task's model if it is better.
 class NetworkStage {
  public:
   NetworkStage() = default;
@@ -41,23 +41,23 @@ class NetworkStage {
 
   using Train = std::function<void(const NetworkJob&)>;
 
-  // Trains it on all groups but those that will test it. It runs no job if no group can be spared,
-  // or if a run that was stopped has got beyond that.
+  // Trains the network on all groups except those that will test it. It runs no job if no group can
+  // be spared, or if a resumed run has already got further.
   virtual void hold_out(const Train& train) = 0;
-  // With the first model, on the held-out groups.
+  // Tests the network on the held-out groups, and compares it with the first model, if any.
   virtual void compare() = 0;
-  // Lets it learn from the held-out groups too, if the stage does that.
+  // Trains the network further, also on the held-out groups. By default, it does nothing.
   virtual void go_on(const Train& /*train*/) {}
 };
 
-// The model that a task has so far, with its test. It refers to the task.
+// The model that a task has so far, with its test and verdict. The task must outlive it.
 struct Judged {
   const ModelCard& card;
   Trial trial;
   Verdict verdict;
-  // The file of its weights, which carry these figures of the verdict.
+  // Returns the bytes of the model's file of weights, with the verdict's `figures` in it.
   std::function<std::string(const Json& figures)> weights;
-  std::function<Image(std::size_t item)> image_of{};  // these two as in Report
+  std::function<Image(std::size_t item)> image_of{};  // an item's image, for the report
   std::span<const MapExample> examples{};
 };
 
@@ -68,26 +68,26 @@ class LearningTask {
   LearningTask(const LearningTask&) = delete;
   LearningTask& operator=(const LearningTask&) = delete;
 
-  // Tells its choices. False if the images have kept their dyes for a network that cannot be
-  // trained; the last choice then says why.
+  // Plans the work and logs its choices. Returns false if the dyes were kept unblended for a
+  // network that cannot be trained; the last choice then says why.
   virtual bool plan() = 0;
-  // Only in a dry run: what learning would choose among, and its time.
+  // Only in a dry run: logs what the training would choose among, and its estimated time.
   virtual void tell_outlook() = 0;
   virtual void learn_first_model() = 0;
-  // Null if no network is worth its time.
+  // The second stage, which the task owns; null if no network is worth its time.
   virtual NetworkStage* network_stage() = 0;
   virtual Judged judge() = 0;
 };
 
 struct TaskKind {
-  // Refuses the options that it cannot take, before the images are cut.
+  // Throws for options that the task cannot take. It is called before the images are cut.
   void (*check)(const AutoRequest& request, const std::optional<Pretrained>& named);
-  // Whether its network would take more dyes than an encoder does.
+  // Whether the task's network takes all dyes as channels, so that they need not be blended.
   bool (*takes_all_dyes)(const AutoRequest& request, const std::optional<Pretrained>& named);
   std::unique_ptr<LearningTask> (*make)(const Prepared& prepared);
-  // Both are null if it has no first model.
+  // Two texts about the second stage. Both are null if the task has no first model.
   const char* second_stage = nullptr;  // as "A network is trained"
-  const char* unfinished = nullptr;    // what the report of the first model says of that stage
+  const char* unfinished = nullptr;    // the note on the unfinished stage in the first report
 };
 
 }  // namespace frag::trainer

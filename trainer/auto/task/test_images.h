@@ -14,15 +14,15 @@
 
 namespace frag::trainer {
 
-// Else they are a dataset, tars or mirrors.
+// Whether `places` is one folder of images, and not a dataset, tars or mirrors.
 bool is_folder_of_images(const std::vector<std::string>& places);
-// That, or an archive that TestImages would unpack.
+// Whether `places` is one folder of images, or one archive that TestImages would unpack.
 bool are_images(const std::vector<std::string>& places);
 
 class TestImages {
  public:
-  // `keys` may name labels and groups; else the survey finds them. If folders are splits, only that
-  // of `asked` is tested. A dataset is taken as it is. Errors as prepare_data().
+  // Cuts images as `card` says, or opens a dataset. `keys` may name labels and groups; else the
+  // survey finds them. If there are splits, `asked.split` is tested. Errors as prepare_data().
   TestImages(const std::vector<std::string>& places, const ModelCard& card,
              std::vector<KeyText> keys, const EvaluationRequest& asked);
 
@@ -33,16 +33,16 @@ class TestImages {
   PreparedData data_;
 };
 
-// A dataset, tars or mirrors as they are, and a folder of images as TestImages.
+// The data of an evaluation: a dataset, tars or mirrors as they are, or a folder cut by TestImages.
 class TestPlaces {
  public:
-  // Errc::usage if there are `keys` for a dataset.
+  // Errc::usage for `keys` with a dataset; Errc::bad_input if a folder has a class new to `card`.
   TestPlaces(std::vector<std::string> places, const ModelCard& card,
              const std::vector<KeyText>& keys, const EvaluationRequest& asked);
 
-  // For open_access().
+  // The places to pass to open_access(); for a folder of images, its temporary dataset.
   const std::vector<std::string>& places() const { return places_; }
-  // Of images that could not be read, and of leaks. `catalog` is that of places().
+  // Adds warnings of unreadable images and of leaks to `evaluation`. `catalog` is that of places().
   void add_warnings(const ModelCard& card, const Catalog& catalog, Evaluation& evaluation) const;
 
  private:
