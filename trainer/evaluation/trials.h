@@ -21,11 +21,11 @@ void describe_sources(Trial& trial, const Catalog& catalog);
 
 MeasuredSet set_of(const Trial& trial);
 
-// Each source with the mean probabilities of its fragments, in ascending order. The trial itself if
-// its items are no fragments, or if a source has several classes.
+// Turns a trial of fragments into one of their sources, ascending, with mean probabilities. Returns
+// `trial` unchanged if its items are not fragments, or if a source has several classes.
 Trial by_source(const Trial& trial);
 
-// Puts a warning first if the measured images are not, or may not be, new to the network.
+// Puts a warning first in `verdict` if training has, or may have, used tested images or specimens.
 void warn_if_seen(Verdict& verdict, const SeenCounts& seen);
 
 }  // namespace frag::trainer

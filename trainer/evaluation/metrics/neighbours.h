@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Classes by the nearest neighbour. A pure function.
+// A nearest neighbour classifier. A pure function.
 #pragma once
 
 #include <cstdint>

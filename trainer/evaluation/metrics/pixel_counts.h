@@ -9,7 +9,7 @@
 
 namespace frag::trainer {
 
-// Pixels by their label and their predicted class.
+// A confusion matrix: the number of pixels for each label and predicted class.
 class PixelCounts {
  public:
   explicit PixelCounts(std::size_t classes) : classes_(classes), counts_(classes * classes) {}
@@ -27,7 +27,7 @@ class PixelCounts {
   double labelled(std::size_t c) const;
   double predicted(std::size_t c) const;
   double accuracy() const;
-  // Absent if no pixel has that label.
+  // The intersection over union of class `c`. Absent if no pixel has that label.
   std::optional<double> iou(std::size_t c) const;
   double mean_iou() const;
 

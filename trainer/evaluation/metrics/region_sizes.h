@@ -15,10 +15,10 @@ struct MapRegions;
 
 namespace frag::trainer {
 
-// In pixels. Smaller regions are mostly noise, and have no shape.
+// The fewest pixels of a region that is measured. Smaller ones are mostly noise, and have no shape.
 inline constexpr double kLeastRegionArea = 10;
 
-// Of RegionSizes::indented(). As pairs of objects, that share would lower the number by a tenth.
+// Above this RegionSizes::indented(), objects seem to touch: as pairs, a tenth would go uncounted.
 inline constexpr double kMostIndented = 0.2;
 
 struct SizeMeasure {
@@ -32,27 +32,27 @@ inline constexpr std::array<SizeMeasure, 6> kSizeMeasures{{{"number", "number pe
                                                            {"aspect_ratio", "aspect ratio", 0},
                                                            {"intercept", "mean chord length", 1}}};
 inline constexpr std::size_t kNumberMeasure = 0, kMedianMeasure = 2;
-inline constexpr std::size_t kInterceptMeasure = 5;  // the only one that needs no regions
+inline constexpr std::size_t kInterceptMeasure = 5;  // the only measure that needs no whole regions
 
-// Of a circle with that area.
+// The diameter of a circle with this `area`.
 double equivalent_diameter(double area);
 
 class RegionSizes {
  public:
   RegionSizes() = default;
-  // Of the class with that number, in a `field` of that many pixels. A pixel is `unit` long.
+  // Collects the regions of class `number` in a map of `field` pixels. A pixel is `unit` long.
   RegionSizes(const MapRegions& map, std::size_t number, double field, double unit = 1);
   void add(const RegionSizes& more);
 
-  // Those that do not touch the edge.
+  // The number of regions that do not touch the image's edge.
   std::size_t regions() const { return whole_.size(); }
   std::size_t regions_at_edge() const { return at_edge_; }
   // Whether most of the class is a matrix or a network, which has no sizes within these images.
   bool is_continuous() const { return 2 * spanning_area_ > area_; }
-  // The share of its area in indented regions. Objects that touch make such, but so do lobed ones.
+  // The share of the class's area in concave regions, which are touching objects or lobed ones.
   double indented() const { return area_ > 0 ? indented_area_ / area_ : 0; }
-  // In the order of kSizeMeasures; NaN if there is nothing to measure. A region whose weight
-  // exceeds `heaviest` counts once.
+  // The values of kSizeMeasures; NaN if there is nothing to measure. Regions are weighted to make
+  // up for those that the edge cuts, but one whose weight exceeds `heaviest` counts once.
   std::array<double, kSizeMeasures.size()> measures(double heaviest = HUGE_VAL) const;
 
  private:
