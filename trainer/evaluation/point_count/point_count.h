@@ -16,7 +16,7 @@
 
 namespace frag::trainer {
 
-// For the Methods of a paper.
+// The text for the Methods section of a paper.
 inline constexpr const char* kMethodOfCount =
     "The class at each point was named without seeing the map. The mapped area of each class was "
     "then divided among the classes as its points were, which is a form of prediction-powered "
@@ -28,16 +28,16 @@ struct CountedPoint {
 };
 
 struct CountedShare {
-  std::uint64_t points = 0;  // that the person gave this class
+  std::uint64_t points = 0;  // how many points the person gave this class
   double share = 0;
   Interval interval;   // 95 %
-  Interval by_points;  // the same without the model, by Wilson's rule
+  Interval by_points;  // 95 %, from the points alone without the map (Wilson)
 };
 
 // The exact 95 % interval of Clopper and Pearson (1934); from 0 to 1 without trials.
 Interval exact_interval(std::uint64_t hits, std::uint64_t trials);
 
-// How the named points divide each mapped class among the true ones.
+// The confusion matrix of a point count: the map's class against the class that a person named.
 class PointConfusion {
  public:
   using ByClass = std::valarray<double>;
@@ -45,19 +45,19 @@ class PointConfusion {
   explicit PointConfusion(std::size_t classes) : named_(classes, ByClass(classes)) {}
   void add(std::span<const CountedPoint> points);
 
-  // Divides each `mapped` share as its points are. If a class has fewer than `least` points, the
-  // missing ones are taken to agree with the map.
+  // Returns corrected area fractions: each `mapped` share is divided among the classes as its
+  // points are. If a class has fewer than `least` points, the missing ones agree with the map.
   ByClass corrected(std::span<const double> mapped, double least = 1) const;
-  // How far one of these named points is from what its mapped class leads one to expect.
+  // The residual of a named point: its one-hot class minus the mean of its mapped class's points.
   ByClass departure(const CountedPoint& point) const;
 
  private:
-  std::vector<ByClass> named_;  // by the mapped class
+  std::vector<ByClass> named_;  // [mapped class][named class]
 };
 
-// `mapped` has the share of each class in the whole map; `points` are drawn evenly from it, and are
-// at least one. The shares sum to 1. An interval holds whichever classes the unnamed points have.
-// Shares and intervals are of the `counted` classes together, and NaN for the others.
+// Corrects each class's `mapped` area fraction by one or more `points`, drawn uniformly from the
+// map. The shares of the `counted` classes sum to 1; the others get NaN. Each interval holds
+// whichever classes the unnamed points have.
 std::vector<CountedShare> count_shares(std::span<const double> mapped,
                                        std::span<const CountedPoint> points,
                                        const CountedClasses& counted = {});

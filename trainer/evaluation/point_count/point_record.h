@@ -17,10 +17,9 @@ inline constexpr std::uint64_t kMostPointBytes = std::uint64_t{64} << 20;
 
 struct DrawnPoint {
   std::string image;
-  std::int64_t x = 0, y = 0;  // pixels of its file
+  std::int64_t x = 0, y = 0;  // in pixels of the image's file
   std::uint32_t predicted = 0;
-  // Only in a study: the folder of its image's result, that image's key, and its place among the
-  // points of that image.
+  // Only in a study: the folder of the image's result, its key, and the point's index in the image.
   std::string result{}, key{};
   std::uint64_t draw = 0;
 };
@@ -28,23 +27,23 @@ struct DrawnPoint {
 struct PointRecord {
   std::vector<std::string> classes;
   std::uint64_t seed = 1, images = 0;
-  std::vector<double> shares{};         // in the maps of all images together
-  std::vector<DrawnPoint> points{};     // their numbers count from 1
+  std::vector<double> shares{};         // each class's area fraction in all maps together
+  std::vector<DrawnPoint> points{};     // the table numbers them from 1
   std::vector<std::string> left_out{};  // classes that do not count in the corrected shares
   double square_micrometres = 0;        // of all images; 0: unknown
 
-  // Such a count is blind: neither its table nor its page names an image. It has no `shares`.
+  // Whether the count is a study's. It then has no `shares`, and its table and page name no image.
   bool is_of_study() const { return !points.empty() && !points.front().key.empty(); }
 };
 
-// Next to the table: "points.csv" has "points.answers.json" and "points.html".
+// The files next to a table: "points.csv" has "points.answers.json" and "points.html".
 std::filesystem::path record_of_table(const std::filesystem::path& table);
 std::filesystem::path page_of_table(const std::filesystem::path& table);
 
 Json to_json(const PointRecord& record);
-// Errc::bad_input begins with `what`.
+// Reads what to_json() wrote. The message of Errc::bad_input begins with `what`.
 PointRecord point_record_from_json(const Json& json, const std::string& what);
-// The one next to a table. Errc::not_found, Errc::bad_input.
+// Reads the record next to `table`. Errc::not_found if it is missing, Errc::bad_input if damaged.
 PointRecord read_point_record(const std::filesystem::path& table);
 
 }  // namespace frag::trainer

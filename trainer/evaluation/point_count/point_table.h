@@ -16,18 +16,18 @@ namespace frag::trainer {
 // What a person may write besides the classes: none of them, and "I cannot tell".
 inline constexpr const char *kOtherClass = "other", *kUnclearClass = "?";
 
-// CSV, with an empty column for the class.
+// The CSV table for a person to fill in: a row per point, with an empty column for the class.
 std::string point_table(const PointRecord& record);
 
 struct NamedPoints {
-  // Up to the last one that is named. Their order is random, so a person may stop at any of them.
+  // The points up to the last answered one. Their order is random, so a person may stop at any.
   std::vector<CountedPoint> points;
   std::vector<std::string> classes;  // those of the record, then kOtherClass if it is used
   std::vector<Notice> notes;
 };
 
-// In any format of read_table(), with its rows in any order. Errc::bad_input with `name` and the
-// line for an unknown class or point, and if no point is named, except in a study.
+// Parses a filled-in table, in any format of read_table() and any order of rows. Throws
+// Errc::bad_input for an unknown class or point and, except in a study, if no point is named.
 NamedPoints read_point_table(std::string_view bytes, const std::string& name,
                              const PointRecord& record);
 
