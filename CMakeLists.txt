@@ -45,6 +45,7 @@ endif()
 
 include(GNUInstallDirs)
 include(FragOptions)
+include(FragRuntime)
 include(FragPackages)
 include(FragPrecompile)
 include(FragLibrary)

@@ -70,6 +70,8 @@ frag_script_test("the nginx of fragagg centre is unprivileged and ends with it"
 
 frag_script_test("every command has help with an example" TIER check SCRIPT help_test.sh)
 frag_script_test("installed programs run" SCRIPT install_test.sh)
+frag_script_test("programs run with the system's older libstdc++"
+  SCRIPT ../structure/runtime_test.sh ARGS ${CMAKE_COMMAND} ${CMAKE_CXX_COMPILER})
 frag_script_test("folders include only the folders that they use" TIER check
   SCRIPT ../structure/structure_test.py)
 frag_script_test("every file of tests is run" TIER check SCRIPT ../structure/listed_test.py)
