@@ -42,16 +42,16 @@ jobs:
       - name: Randomise addresses no more than Debian 12's sanitizers allow
         if: endsWith(matrix.stage, 'san')
         run: sysctl vm.mmap_rnd_bits=28
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # ./lint needs the history
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .github/install-toolchain
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           # The torch of the wheels would fill the repository's cache.
           path: |
@@ -66,7 +66,7 @@ jobs:
         if: matrix.stage == 'ci'
       - run: ./release --only ${{ matrix.stage }}
         if: matrix.stage != 'ci'
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: failure()
         with:
           name: logs-${{ matrix.stage }}

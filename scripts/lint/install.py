@@ -14,8 +14,8 @@ from pathlib import Path
 from project import CACHE, ROOT, output_of
 
 # Debian 12 has no ruff, and its ESLint cannot parse `?.`. mypy reads the types of numpy.
-FROM_PYPI = ("ruff==0.17.8", "mypy==2.5.0", "numpy==2.6.0")
-FROM_NPM = ("eslint@10.17.0", "@eslint/js@10.0.1", "globals@17.16.0")
+FROM_PYPI = ("ruff==0.17.9", "mypy==2.5.0", "numpy==2.6.0")
+FROM_NPM = ("eslint@10.18.0", "@eslint/js@10.0.1", "globals@17.16.0")
 
 
 def debian_packages() -> None:
