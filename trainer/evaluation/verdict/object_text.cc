@@ -32,9 +32,9 @@ std::vector<std::string> short_sentences(const Verdict& verdict) {
       return {"No object is labelled in the tested images, so counts and sizes are untested.",
               "Label the objects of another specimen."};
     }
-    return {
-        "There are too few specimens for a test, so counts and sizes are untested.",
-        "Label objects in at least five specimens, or test other labelled images with frag eval."};
+    return {"There are too few specimens for a test, so counts and sizes are untested.",
+            "Label objects in at least five specimens, and each class in several. Or test other "
+            "labelled images with frag eval."};
   }
   const ObjectRatings& objects = *verdict.objects;
   const std::optional<Interval>& interval = objects.precision.interval;

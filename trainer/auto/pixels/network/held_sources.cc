@@ -59,8 +59,9 @@ SourceSet first_that_fit(const std::vector<SourceSet>& groups, std::span<const s
   return held;
 }
 
-// The less the better: missing classes, missing groups, and how unevenly it takes from the classes.
-std::tuple<std::size_t, std::size_t, double> flaws_of(const SourceSet& held, const SourceSet& all) {
+// The less the better, in this order: missing classes, missing groups, the share of the images
+// beyond a third, and how unevenly it takes from the classes.
+auto flaws_of(const SourceSet& held, const SourceSet& all) {
   std::size_t missing = 0;
   double uneven = 0;
   // A fixed share of the area would favour small images whenever few images are a large share.
@@ -71,7 +72,8 @@ std::tuple<std::size_t, std::size_t, double> flaws_of(const SourceSet& held, con
     missing += held.areas[c] == 0 ? 1 : 0;
     uneven += std::abs(held.areas[c] / all.areas[c] - share);
   }
-  return {missing, kTestedGroups - std::min(kTestedGroups, held.groups), uneven};
+  return std::tuple(missing, kTestedGroups - std::min(kTestedGroups, held.groups),
+                    std::max(0.0, share - 1.0 / 3), uneven);
 }
 
 }  // namespace
@@ -114,7 +116,9 @@ std::vector<std::vector<std::uint32_t>> further_folds(std::vector<LabelledSource
     }
     for (LabelledSource& one : all) one.may_test = !tested.contains(one.group);
     fold = sources_to_test(all, seed);
-    if (fold.empty() || tested.size() >= kCrossValidatedGroups) return folds;
+    // A network that lacks most of the images would say little about the delivered one.
+    const bool is_too_large = fold.size() > std::max(first.size(), all.size() / 2);
+    if (fold.empty() || is_too_large || tested.size() >= kCrossValidatedGroups) return folds;
   }
 }
 

@@ -79,8 +79,9 @@ std::string plan_map_job(const MapJob& job, const std::string& name) {
   constexpr double kLeastStepsOfNode = 100, kStepsTogether = 20, kStepsAlone = 100;
   const std::int64_t nodes = std::clamp<std::int64_t>(
       std::llround(job.steps / kLeastStepsOfNode), 1, std::min(job.workforce.workers, kMostNodes));
-  // Muon needs half of AdamW's steps, but whole batches. Nodes with only a few of those lack steps
-  // more, so they take AdamW and halve their batches. That also suits more of a user's own keys.
+  // Muon needs about half as many steps as AdamW, but it needs whole batches. If each node has time
+  // for only a few, AdamW does better with twice as many batches of half the size. A job with keys
+  // of the user's also gets AdamW, which tolerates other batches and rules.
   constexpr double kLeastStepsOfMuon = 300;
   const bool uses_muon =
       nodes == 1 || (!job.is_altered && job.steps / workers_in_quorum(nodes) >= kLeastStepsOfMuon);

@@ -67,6 +67,10 @@ void UnetStage::plan_folds(double spare_steps) {
               : static_cast<double>(count + 1) * kShareBeforeTest * steps_ <= spare_steps))
     ++count;
   folds_.resize(count);
+  // Too many pixels would turn the test into one of a sample.
+  while (!folds_.empty() &&
+         windows_to_test().size() < windows_in(windows_, tested_sources()).size())
+    folds_.pop_back();
 }
 
 std::filesystem::path UnetStage::weights_of_fold(std::size_t number) const {

@@ -49,6 +49,18 @@ TEST_CASE("small images are not preferred for the test", "[held_sources]") {
   CHECK(sources_to_test(all, GENERATE(1, 2, 3)).back() >= 4);
 }
 
+TEST_CASE("a group with most of the images is held out neither first nor later", "[held_sources]") {
+  Numbers groups(20, 2);
+  for (std::uint32_t i = 0; i < 8; ++i) groups[i] = i / 4;
+  std::vector<LabelledSource> all = labelled_in(groups);
+  for (std::uint32_t i = 0; i < 8; ++i) all[i].areas = {i < 4 ? 40.0 : 60.0, i < 4 ? 60.0 : 40.0};
+  const Numbers first = sources_to_test(all, GENERATE(1, 2, 3));
+  CHECK(first.size() == 4);
+  const std::vector<Numbers> folds = further_folds(all, first, 1);
+  REQUIRE(folds.size() == 1);
+  CHECK(folds[0].size() == 4);
+}
+
 TEST_CASE("further folds test each group once, until ten are tested", "[held_sources]") {
   const auto [groups, folds, tested] = GENERATE(table<std::uint32_t, std::size_t, std::size_t>(
       {{1, 0, 1}, {2, 1, 2}, {6, 2, 6}, {7, 3, 7}, {20, 2, 12}, {60, 0, 12}}));
