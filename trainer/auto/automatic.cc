@@ -113,6 +113,7 @@ class AutoRun {
   }
 
   MadeClassifier learn() {
+    if (grid_) grid_->record_training_in(request_.model / kModelTraining / kTrainingGridJob);
     task_->learn_first_model();
     tell_choice({"device", compute_device(), reason_for_device(), compute_device() == "cpu"});
     NetworkStage* const stage = task_->network_stage();

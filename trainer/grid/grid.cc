@@ -5,6 +5,7 @@
 
 #include "libfrag/base/environment.h"
 #include "libfrag/base/events.h"
+#include "libfrag/base/file.h"
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/progress.h"
 #include "libfrag/base/shell_word.h"
@@ -126,7 +127,7 @@ Grid::Grid(const std::filesystem::path& invitation, bool workers_only)
 }
 
 Grid::~Grid() {
-  const auto job = running_ ? running_ : computed_;
+  const auto job = running_ ? running_ : computed_ ? computed_ : trained_;
   if (!job || is_tidied_by_others()) return;
   const std::string which =
       " --job " + std::to_string(*job) + " --invitation " + shell_word(file_.string());
@@ -249,9 +250,15 @@ void Grid::remove(std::int64_t job) {
   }
 }
 
-void Grid::remove_job_named(const std::string& name) {
-  if (const std::optional<Json> job = persist([&] { return job_named(name); }))
-    remove(job->at("job"));
+// A name alone could mean the job of another command, and a number alone that of another grid.
+void Grid::remove_recorded_unless(std::optional<std::int64_t> needed) {
+  if (!std::filesystem::exists(record_)) return;
+  const Json record = parse_json(read_file(record_), record_.string());
+  const auto number = json_get<std::int64_t>(record, "job", record_.string());
+  const auto name = json_get<std::string>(record, "name", record_.string());
+  const std::optional<Json> job = persist([&] { return job_named(name); });
+  if (job && job->at("job") == number && number != needed) remove(number);
+  std::filesystem::remove(record_);
 }
 
 void Grid::remove_computed() {
@@ -513,6 +520,9 @@ std::string Grid::train(const GridData& data, const rounds::JobSpec& job, std::s
     mark_published_tensors(weights);
     submit(data, job, weights);
   }
+  remove_recorded_unless(running_);
+  if (!record_.empty())
+    write_file_atomic(record_, json_text({{"job", running_.value()}, {"name", job.name}}) + "\n");
   const rounds::JobStatus status = follow(running_.value(), phase);
   trained_ = std::exchange(running_, {});
   if (data.copy() != nullptr) hosted_.emplace(data.catalog().id(), data.originals());
@@ -542,6 +552,7 @@ void Grid::finish() {
 }
 
 void Grid::tidy() {
+  remove_recorded_unless(trained_);
   retire_running();
   if (const auto name = std::exchange(unanswered_, {})) {
     const std::optional<Json> job = persist([&] { return job_named(*name); });

@@ -98,8 +98,9 @@ class Grid {
   // for its end, and returns its last weights (safetensors). `phase` labels the progress.
   std::string train(const GridData& data, const rounds::JobSpec& job, std::string weights,
                     const std::string& phase);
-  // Removes the owner's job of that name, if the grid still has it.
-  void remove_job_named(const std::string& name);
+  // Names the latest training in `file` until finish(). If the command is stopped, a later one thus
+  // removes that job with its images, unless it continues with it.
+  void record_training_in(std::filesystem::path file) { record_ = std::move(file); }
 
   // Removes from the grid the jobs of compute(), and the dataset copies that no training has read.
   void finish();
@@ -116,6 +117,7 @@ class Grid {
   std::int64_t await_workers(bool is_idle);
   std::optional<Json> job_named(const std::string& name);
   void remove(std::int64_t job);
+  void remove_recorded_unless(std::optional<std::int64_t> needed);
   void remove_computed();
   void retire_running();
   void discard_unread_copy();
@@ -136,6 +138,7 @@ class Grid {
   const http::Invitation invited_;
   const bool owner_computes_;
   AggregatorLink link_;
+  std::filesystem::path record_;
   std::chrono::seconds longest_outage_ = std::chrono::minutes(10);
   std::optional<std::int64_t> computed_;  // an ended job; until it is removed, its workers wait
   std::optional<std::int64_t> running_, trained_;

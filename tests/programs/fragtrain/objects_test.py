@@ -161,13 +161,23 @@ def check_answers():
 
 
 def train_on_grid():
-    """It is killed between its two jobs, and still removes the first."""
+    """It is killed between its two jobs, and still removes the first. A later run with other
+    settings and without a job does so too."""
     line = f"fragtrain auto cells -o shared {AUTO} --minutes 0.01 --invitation anna.json"
     with Service("auto", f"{line} --workers-only") as auto:
         until(Path("shared/auto-training/tested.key").exists, "the first job")
         auto.kill()
     run(f"{line} --workers-only")
-    assert sum("auto " in job["name"] for job in ask("/v1/jobs")["jobs"]) == 1
+    (job,) = (one for one in ask("/v1/jobs")["jobs"] if "auto " in one["name"])
+
+    shutil.copytree("shared", "stopped")
+    line = "fragtrain auto cells -o stopped --per pixel --frozen --from-scratch --independent"
+    for number, stays in (job["job"] - 1, True), (job["job"], False):  # the first is another job
+        record = {"job": number, "name": job["name"]}
+        Path("stopped/auto-training").mkdir(exist_ok=True)
+        Path("stopped/auto-training/grid-job.json").write_text(json.dumps(record))
+        run(f"{line} --force --threads 1 --invitation anna.json")
+        assert any(one["job"] == job["job"] for one in ask("/v1/jobs")["jobs"]) == stays
 
 
 def check_ways():

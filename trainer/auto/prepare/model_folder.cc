@@ -45,8 +45,7 @@ bool continues(const fs::path& model, const DataRequest& request) {
 }
 
 void forget_progress(const fs::path& training) {
-  for (const char* name :
-       {kTrainingCommand, kTrainingFirstStage, kTrainingTestedKey, kTrainingGridJobs})
+  for (const char* name : {kTrainingCommand, kTrainingFirstStage, kTrainingTestedKey})
     fs::remove(training / name);
   for (const char* name : {kTrainingProgress, kTrainingFolds}) remove_tree(training / name);
 }

@@ -23,8 +23,8 @@ inline constexpr const char* kTrainingProgress = "progress";
 inline constexpr const char* kTrainingFirstStage = "first-stage.safetensors";  // only to resume
 inline constexpr const char* kTrainingTested = "tested.safetensors";  // a U-Net as it was tested
 inline constexpr const char* kTrainingTestedRecord = "tested.json";
-inline constexpr const char* kTrainingTestedKey = "tested.key";    // only to resume
-inline constexpr const char* kTrainingGridJobs = "grid-jobs.txt";  // names, until the run ends
+inline constexpr const char* kTrainingTestedKey = "tested.key";   // only to resume
+inline constexpr const char* kTrainingGridJob = "grid-job.json";  // the latest job on a grid
 inline constexpr const char* kTrainingFolds = "folds";  // the networks that only serve the test
 // The folder that holds the results of the last run until those of the next one are complete.
 inline constexpr const char* kModelPrevious = "previous";

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "trainer/auto/task/job_run.h"
 
-#include <sstream>
-
 #include "libfrag/base/digest.h"
 #include "libfrag/base/file.h"
 #include "libfrag/base/folder_change.h"
@@ -35,22 +33,6 @@ std::string train_here(const PreparedJob& prepared, const std::string& copy,
   return work.newest_weights();
 }
 
-// A run that was stopped between two jobs has left the earlier one on the grid, with its copy of
-// the images. So the folder lists the jobs of the run, and each that ends removes the others.
-std::string train_on_grid(Grid& grid, const NetworkJob& job, const PreparedJob& prepared,
-                          const std::filesystem::path& folder) {
-  const std::filesystem::path list = folder / kTrainingGridJobs;
-  const std::string name = prepared.job.name,
-                    text = std::filesystem::exists(list) ? read_file(list) : "";
-  write_file_atomic(list, text + name + "\n");
-  std::string weights = grid.train(job.data, prepared.to_submit(), prepared.weights, job.phase);
-  std::istringstream lines(text);
-  for (std::string other; std::getline(lines, other);) {
-    if (other != name) grid.remove_job_named(other);
-  }
-  return weights;
-}
-
 }  // namespace
 
 bool has_job_begun(const GridData& data, const std::string& key,
@@ -71,8 +53,9 @@ void run_job(const NetworkJob& job, const std::filesystem::path& folder, Grid* g
   const JobFile file = read_job_file(folder / kTrainingJob, copy);
   job.begin(file);
   const PreparedJob prepared = prepare_job(file, {copy});
-  job.take(uses_grid && !grid->has_failed() ? train_on_grid(*grid, job, prepared, folder)
-                                            : train_here(prepared, copy, folder, job.phase));
+  job.take(uses_grid && !grid->has_failed()
+               ? grid->train(job.data, prepared.to_submit(), prepared.weights, job.phase)
+               : train_here(prepared, copy, folder, job.phase));
 }
 
 std::int64_t tell_workers(Grid& grid) {
