@@ -212,6 +212,8 @@ if(FRAG_TRAINER)
   frag_script_test("fragboinc loses no lease when it is killed" SCRIPT fragtrain/bridge_test.py)
   frag_script_test("fragboinc packs fragtrain with its libraries"
     SCRIPT fragtrain/boinc_pack_test.py)
+  frag_script_test("the manual's recipe for R finds the effect of one dose" TIER release
+    SCRIPT fragtrain/r_recipe_test.py)
   frag_script_test("BOINC's clients train a job" TIER release SCRIPT fragtrain/boinc_test.py)
   frag_script_test("a job finishes although a worker, a mirror and the aggregator die"
     SCRIPT fragtrain/rounds_test.sh)
