@@ -146,8 +146,9 @@ const TEXTS = {
     the other tasks of two people.
 
     A withdrawal deletes a patient's files, their labels and features, and the models and results
-    that may contain them. The same files are refused from then on. Tables that name the patient
-    stay, and so does all that anybody has downloaded.`,
+    that may contain them. The same files are refused from then on. The project's tables lose the
+    patient's rows. Tables in folders of the server stay, and so does all that anybody has
+    downloaded.`,
 };
 
 export function start_help() {
