@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Stands in for Gloo's headers, which the Python package torch lacks: the names that its
-// ProcessGroupGloo.hpp mentions. Our code only passes pointers to these types back to LibTorch.
+// Declares the Gloo types that torch's ProcessGroupGloo.hpp mentions, because the Python package
+// torch lacks Gloo's headers. Our code only passes pointers to these types back to LibTorch.
 #pragma once
 
 #include <chrono>

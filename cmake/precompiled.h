@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The headers that FRAG_PRECOMPILE compiles once for all units.
+// The headers that the CMake option FRAG_PRECOMPILE compiles once for all translation units.
 #pragma once
 
 #include <algorithm>
@@ -29,7 +29,7 @@
 #include <vector>
 
 // We use only ordered_json. But the library's literals, such as "1"_json, make g++ instantiate a
-// parser for nlohmann::json in every unit, which takes a second. This has only what they name.
+// parser for nlohmann::json in every unit, which takes a second. This stub has only what they use.
 #if NLOHMANN_JSON_VERSION_MAJOR == 3 && NLOHMANN_JSON_VERSION_MINOR <= 12
 template <>
 class nlohmann::basic_json<> {
