@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A note, a warning or an error as data. A program reacts to its kind, and words its remedy in its
-// own way: as an option, as an argument or as a control. The texts may change in any release.
+// A note, a warning or an error as data. A program can react to the kind of a Notice, and show its
+// remedy as an option, an argument or a control. The texts may change in any release.
 //
 //   catch (const frag::Error& error) {
 //     if (error.notice().kind == "no_pixel_size") ask_for_the_pixel_size();
@@ -15,7 +15,7 @@
 namespace frag {
 
 struct Remedy {
-  // An option of a command, or the argument of the same name.
+  // An option of a command, or the function argument of the same name, with a suggested value.
   struct Setting {
     std::string option;   // without its dashes, as "pixel-size"
     std::string value{};  // empty if the user must choose it
@@ -24,49 +24,49 @@ struct Remedy {
   };
 
   std::string words{};              // the advice, in which {} stands for the settings; may be empty
-  std::vector<Setting> settings{};  // any one of them helps
+  std::vector<Setting> settings{};  // alternatives: any one of these settings helps
 
   bool operator==(const Remedy&) const = default;
 };
 
 struct Notice {
-  // One of the answers to a question.
+  // One possible answer to a Notice that asks the user a question.
   struct Answer {
-    std::string text{};                       // what it means
-    std::vector<Remedy::Setting> settings{};  // all of them together say so
+    std::string text{};                       // the answer in words, for people
+    std::vector<Remedy::Setting> settings{};  // the options to pass, all together, to answer so
 
     bool operator==(const Answer&) const = default;
   };
 
-  // Of no kind, so that it is only shown.
+  // Makes a notice with an empty `kind`, which a program can show but not react to.
   Notice(std::string text = {});  // NOLINT(google-explicit-constructor): most are plain texts
   Notice(const char* text);       // NOLINT(google-explicit-constructor)
   Notice(std::string its_kind, std::string its_statement, Remedy its_remedy = {},
          std::map<std::string, double> its_figures = {});
 
-  // The statement, and then the remedy and each answer as the options of a command.
+  // Returns the whole message: the statement, then the remedy and each answer with their options.
   std::string text() const;
-  // The same notice with these words before its statement, such as the name of a file.
+  // Returns a copy with `words`, such as the name of a file, put before the statement.
   Notice after(const std::string& words) const;
 
   bool operator==(const Notice&) const = default;
 
-  std::string kind;       // docs/reference/events.md lists them
-  std::string statement;  // what is the case, without advice
+  std::string kind;       // a fixed identifier, or empty; docs/reference/events.md lists all
+  std::string statement;  // what has happened or was found, without advice
   Remedy remedy;
-  std::map<std::string, double> figures;
-  std::vector<Answer> answers{};  // if it is a question
-  std::string command{};          // to which the settings of an answer are added; may be empty
+  std::map<std::string, double> figures;  // the numbers in the statement, by name
+  std::vector<Answer> answers{};          // the possible answers; empty unless it is a question
+  std::string command{};  // the command line that an answer's options extend, if any
 };
 
-// The data behind lists of texts, such as the notes of a cut. A value.
+// Finds the Notice behind each text in a list of messages, such as the notes of a cut. Copyable.
 class Notices {
  public:
-  // Returns its text, for such a list.
+  // Stores `notice` if it has a kind, and returns its text().
   std::string add(const Notice& notice);
   void add_all(const Notices& more);
 
-  // Of no kind if it has no data.
+  // Returns the stored notice with this text(), or else a notice of `text` with an empty kind.
   Notice of(const std::string& text) const;
   const std::map<std::string, Notice>& by_text() const { return by_text_; }
 
