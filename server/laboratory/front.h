@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The nginx of a laboratory, with the operator's certificate or one of its own. One thread.
+// Runs a laboratory's nginx for TLS, with the operator's or a self-signed certificate. One thread.
 #pragma once
 
 #include <optional>
@@ -14,12 +14,12 @@ namespace frag::workbench {
 
 class Front {
  public:
-  // For the server on that port. `options` must outlive it. Errc::bad_input if the operator's files
-  // are no certificate with its key; else as TlsFront.
+  // Starts nginx at `address` as a proxy for the local `port`. `options` must outlive this object.
+  // Errc::bad_input if the operator's files are no certificate and key; other errors as TlsFront.
   Front(const LaboratoryOptions& options, PublicAddress address, int port);
 
-  // Starts nginx again if the operator has renewed the certificate, or if its own has ended.
-  // Errors as TlsFront::require_running().
+  // Restarts nginx if the operator has renewed the certificate, or if the self-signed one has
+  // expired. Errors as TlsFront::require_running().
   void look_after();
   const CertificateFacts& facts() const { return facts_; }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Answers the people of a laboratory. It knows their links and the members of each project, and
-// passes all else on to the process of a project. It decodes no image. Thread-safe.
+// Handles a laboratory's HTTP requests. It checks each person's link and membership, and forwards
+// the rest to the process of the project. It decodes no image. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -18,30 +18,30 @@ namespace frag::workbench {
 
 class Laboratory {
  public:
-  static constexpr int kThreads = 256;  // that call handle()
+  static constexpr int kThreads = 256;  // the server's threads, which all call handle()
 
-  // The state folder is prepared. `options` and `log` must outlive it.
+  // The state folder must already be set up. `options` and `log` must outlive this object.
   Laboratory(const LaboratoryOptions& options, ActionLog& log);
 
   http::Response handle(http::Request& request);
 
-  // The bearer of this token may do what operator_routes.h lists.
+  // The secret bearer token for the requests in operator_routes.h; new at each start.
   const std::string& operator_token() const { return operator_token_; }
   Vitals& vitals() { return vitals_; }
-  // Once a stop was requested. It also ends the requests that wait for a project.
+  // Ends all projects' processes, and so the requests that wait for them. Call it at shutdown.
   void end_projects();
 
  private:
-  // What a member asks of a project; `request.path` is the part below the project's address.
+  // A member's request to a project; `request.path` is the part below the project's address.
   struct Visit {
     http::Request& request;
     std::string person;
     Projects::Shared project;
   };
 
-  // HttpError 401 unless the request has the token of a link.
+  // Returns the name of the person whose token the request has. HttpError 401 without a valid one.
   std::string person_of(const http::Request& request);
-  // The same, but an image or a download may have the cookie of open_session() instead.
+  // Returns the person behind a request for a file, by token or else by open_session()'s cookie.
   std::string reader_of(const http::Request& request);
 
   http::Response open_session(const http::Request& request);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The requests by which the operator's commands reach the running server. Both come from one
-// installation, so these may change with any release.
+// The requests by which the operator's commands reach the running server. Commands and server come
+// from one installation, so these requests may change with any release.
 #pragma once
 
 #include <string>
@@ -11,8 +11,8 @@
 
 namespace frag::workbench {
 
-// POST /operator/tasks, stop, delete and withdraw, for the bearer of `token`. The objects must
-// outlive `router`.
+// Adds POST /operator/tasks, /stop, /delete and /withdraw, which require the bearer `token`.
+// `premises`, `projects` and `queue` must outlive `router`.
 void add_operator_routes(http::Router& router, const std::string& token, const Premises& premises,
                          Projects& projects, Queue& queue);
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// How a laboratory as a whole is doing. /healthz and /metrics need no token, so they name nobody.
-// Thread-safe.
+// A laboratory's /healthz and /metrics. They need no token, so they name nobody. Thread-safe.
 #pragma once
 
 #include <mutex>
@@ -16,17 +15,17 @@ namespace frag::workbench {
 
 class Vitals {
  public:
-  // The arguments must outlive it.
+  // The arguments must outlive this object.
   Vitals(const Premises& premises, const Projects& projects, const Queue& queue,
          const Encoders& encoders)
       : premises_(premises), projects_(projects), queue_(queue), encoders_(encoders) {}
 
-  // The one that nginx shows.
+  // Records the certificate that nginx serves, for warnings and metrics about its expiry.
   void set_certificate(const CertificateFacts& facts);
 
-  // Why it needs its operator now; empty if it does not.
+  // Returns why the health check fails (a broken project record, a full disk); empty if it passes.
   std::string trouble() const;
-  // What needs the operator soon, by a key for each kind.
+  // Returns the problems that do not fail the health check, as {kind: message}.
   Json warnings() const;
 
   http::Response health() const;
