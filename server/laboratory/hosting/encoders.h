@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Downloads the encoders that all projects of a laboratory share, each at its first use. Projects
-// can only read them, so none can change another's models. Thread-safe.
+// can only read the encoders, so none can change another's models. Thread-safe.
 #pragma once
 
 #include <chrono>
@@ -17,13 +17,14 @@ namespace frag::workbench {
 
 class Encoders {
  public:
-  // `options` must outlive it.
+  // `options` must outlive this object.
   explicit Encoders(const LaboratoryOptions& options) : options_(options) {}
 
-  // For kForImages or kForMaps. False while it is being downloaded; ask again. After a failure,
-  // commands do without it and say so. With `retries`, it is then tried again, though not often.
+  // Starts downloading the encoder for `purpose` (kForImages or kForMaps) if needed. Returns false
+  // while that runs, and true once it has succeeded or failed; commands then do without the encoder
+  // and say so. With `retries`, a failed download is retried after 10 minutes.
   bool is_settled(const std::string& purpose, bool retries);
-  // Whether a download has failed, and not succeeded since.
+  // Whether the download of any encoder has failed, and not succeeded since.
   bool lacks_one() const;
 
  private:

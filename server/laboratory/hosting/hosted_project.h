@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // A project of a laboratory, and the process that serves it, which starts with the first request.
-// No request of a member and no task reaches it before it has carried out the withdrawals of the
-// log. Thread-safe.
+// Requests and tasks wait until the project has carried out the log's withdrawals. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -35,67 +34,69 @@ struct Premises {
 
 class HostedProject {
  public:
-  // `folder` has its record. `premises` must outlive it.
+  // `folder` holds the project's record, project.json. `premises` must outlive this object.
   HostedProject(std::filesystem::path folder, const Premises& premises);
 
   std::string id() const { return folder_.filename(); }
   const std::filesystem::path& folder() const { return folder_; }
-  // From the file each time, so that the operator can change it.
+  // Reads the project's record from its file on every call, because the operator can change it.
   ProjectRecord record() const;
-  // Stores the changed record. The process starts again if it may now read other places.
+  // Edits and stores the record. Restarts the project's process if its folders or its grid change.
   void change(const std::function<void(ProjectRecord&)>& edit);
-  bool uses_grid() const;
+  bool uses_grid() const;  // whether a member has agreed to the grid that is offered
 
-  std::uint64_t quota() const;
-  std::uint64_t used();
-  // Counts these bytes as used. HttpError 507 if they exceed the quota.
+  std::uint64_t quota() const;  // in bytes: the project's own, or else the laboratory's
+  std::uint64_t used();         // bytes on disk; the figure may be 10 seconds old
+  // Adds `bytes` to the project's disk usage. HttpError 507 if that would exceed its quota.
   void admit(std::uint64_t bytes);
 
-  // To hold during a request. HttpError 503 if it has as many threads as are `free`, so that
-  // projects that hang leave some to the others.
+  // Reserves one of the server's `free` threads until the result is destroyed. HttpError 503 if the
+  // project already holds as many as are free, so that a hanging project leaves some to others.
   std::shared_ptr<void> take_thread(std::atomic<int>& free);
 
-  // Lets the next call for all projects wait only once.
+  // Starts probing the project's offered folders without waiting, so all projects probe at once.
   void begin_to_ask_folders();
-  // HttpError 503 if one hangs. It then kills the process, which frees all who wait for it; its
-  // task continues later.
+  // Throws HttpError 503 if an offered folder of the project hangs. It first kills the project's
+  // process, which frees all requests that wait for it; the task resumes later.
   void require_answering_folders();
-  // Lets it see the folders that are back, and catches up. Errors as ask().
+  // Restarts the process if an offered folder is back, then calls catch_up(). Errors as ask().
   void refresh();
-  // For that person, after refresh(). HttpError 503 if the process does not start or a folder
-  // hangs, and 404 once it is removed.
+  // Calls refresh(), then forwards the request of `person` to the project's process. HttpError 503
+  // if the process does not start or a folder hangs, and 404 if the project was deleted.
   http::Response relay(const http::Request& request, const std::string& person);
-  // For the laboratory itself; null asks with GET. HttpError unless it succeeds.
+  // POSTs `body` to the project's process (null: GET) and returns its answer. HttpError unless 200.
   Json ask(const std::string& path, const Json& body = nullptr);
 
-  // Whether it may have a task, or an open request.
+  // Whether the project may have an unfinished task, or had a request in the last 10 minutes.
   bool is_busy() const;
-  // As Tasks::describe(). Null if it is known that none runs or waits. Errors as ask().
+  // Returns the task as in Tasks::describe(), or null if none can be unfinished. Errors as ask().
   Json task();
-  // Lets that task begin, unless the project is being tidied. Returns whether it has.
+  // Lets the waiting `task` start. Returns false instead if a withdrawal or a cleanup comes first.
   bool give_turn(const Json& task);
 
-  // Whether the log has withdrawals that it has not looked at.
+  // Whether the log has withdrawals that the project has not checked yet.
   bool is_behind() const { return looked_at_ != premises_.log.withdrawal_count(); }
-  // Carries them out, and stops its task if it has such files. Errors as ask().
+  // Carries out the log's new withdrawals; one that finds files stops the task. Errors as ask().
   void catch_up();
-  // Whether look_after() has work: it catches up, also with what has waited for a folder.
+  // Whether look_after() is due, because a withdrawal is new or waits for an absent folder.
   bool needs_care() const { return Clock::now() > next_care_.load() && (is_behind() || waits_); }
-  void look_after();
-  // Whether that has failed the last time.
+  void look_after();  // carries out new and waiting withdrawals; a failure is only a warning
+  // Whether the last look_after() has failed, and a withdrawal is still open.
   bool has_withdrawal_trouble() const { return has_trouble_ && (is_behind() || waits_); }
-  // After catch_up(), for the id of a withdrawal that this server has made: the answer of
-  // withdraw_files(), with the `unread` files, and the grids that it is `left_on`.
+  // Calls catch_up(), and returns the answer of withdraw_files() for the withdrawal with this id,
+  // plus the `unread` files and the grids that data is `left_on`. HttpError 404 if it was not
+  // carried out since the server started.
   Json outcome_of(const std::string& withdrawal);
 
-  // Deletes what it has on the grid, unless it may be training there. Errors as GridJobs::clear().
+  // Deletes the project's jobs and images on the grid, unless it may be training there. `has_jobs`:
+  // the grid lists jobs of the project. Errors as GridJobs::clear().
   void tidy_grid(bool has_jobs);
-  // Frees the memory of a project that has not been used for a while.
+  // Ends the project's process after 30 minutes without a request, to free its memory.
   void end_if_idle();
   void end_process();
-  // Deletes what it has on the grid, and its consent. HttpError 502 if the grid does not answer.
+  // Deletes the project's data on the grid and ends its consent. HttpError 502 if the grid fails.
   void leave_grid();
-  // Deletes it. Returns the addresses of grids that keep something of it.
+  // Deletes the project. Returns the addresses of the grids that may still hold data of it.
   std::vector<std::string> remove();
 
  private:
@@ -115,13 +116,14 @@ class HostedProject {
 
   const std::filesystem::path folder_;
   const Premises& premises_;
-  // While they differ, it may have a task.
+  // While these two counters differ, the project may have an unfinished task.
   std::atomic<std::uint64_t> tasks_asked_ = 0, tasks_ended_ = 0;
-  std::atomic<std::size_t> looked_at_ = 0;  // the first withdrawals of the log
+  std::atomic<std::size_t> looked_at_ = 0;  // how many of the log's withdrawals were checked
   std::atomic<Clock::time_point> last_request_{}, next_look_{}, next_note_{};
   std::atomic<Clock::time_point> next_probe_{}, next_care_{}, next_repeat_{};
   std::atomic<int> threads_ = 0;
-  std::atomic<bool> waits_ = false, has_trouble_ = false;  // a withdrawal does; of look_after()
+  // `waits_`: a withdrawal waits for unreadable files. `has_trouble_`: look_after() has failed.
+  std::atomic<bool> waits_ = false, has_trouble_ = false;
 
   std::mutex size_mutex_;  // guards the two below
   std::uint64_t used_ = 0;
@@ -134,14 +136,14 @@ class HostedProject {
   std::mutex process_mutex_;  // guards all below
   std::optional<LastingChild> process_;
   std::string token_;
-  int port_ = 0;  // 0 once it was told to end
+  int port_ = 0;  // of the process; 0 once the process was asked to end
   std::atomic<bool> is_removed_ = false;
 };
 
-// The answer to those who need a folder that hangs.
+// Returns the HttpError 503 that tells a member that the offered `folder` does not answer.
 http::HttpError silence_of(const std::filesystem::path& folder);
 
-// Finishes the removal of projects in that folder that a crash has interrupted.
+// Deletes the folders in `projects` whose removal a crash has interrupted.
 void finish_removals(const std::filesystem::path& projects);
 
 }  // namespace frag::workbench

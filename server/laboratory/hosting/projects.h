@@ -18,23 +18,22 @@ class Projects {
  public:
   using Shared = std::shared_ptr<HostedProject>;
 
-  // `premises` must outlive it.
-  explicit Projects(const Premises& premises);
+  explicit Projects(const Premises& premises);  // `premises` must outlive this object
 
   std::vector<Shared> all() const;
   std::vector<Shared> of_member(const std::string& person) const;
-  // Null if there is none.
+  // Returns the project with this id, or null.
   Shared with_id(const std::string& id) const;
-  // HttpError 404 both if there is no such project and if the person is no member of it.
+  // Returns the project `id`. HttpError 404 both if it is unknown and if `person` is no member.
   Shared find(const std::string& id, const std::string& person) const;
-  // HttpError 409 if that person is a member of too many.
+  // Creates a project with `person` as its member. HttpError 409 if `person` has 50 already.
   Shared add(const std::string& name, const std::string& person);
-  // Returns as HostedProject::remove().
+  // Deletes a project, and logs `by` whom. Returns the grids that may still hold data of it.
   std::vector<std::string> remove(const Shared& project, const std::string& by);
 
-  // The bytes of all of them.
+  // Returns the bytes that all projects use on disk.
   std::uint64_t used() const;
-  // Why the laboratory cannot take that many bytes more; empty if it can.
+  // Returns a message if `bytes` more would break --min-free or --disk; empty if they fit.
   std::string lack_of_room(std::uint64_t bytes = 0) const;
 
  private:
@@ -43,7 +42,7 @@ class Projects {
   std::map<std::string, Shared> projects_;
 };
 
-// False if its record is broken, which locks out only its own members.
+// False also if the project's record is broken, so that this locks out only its own members.
 bool is_member(const HostedProject& project, const std::string& person);
 
 }  // namespace frag::workbench
