@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Whoever touches a network share that hangs may never return. So the server looks at offered
-// folders only through here, and threads that serve all projects wait for one only in an errand.
+// Timeouts for network shares, on which a call may hang for ever. The server touches an offered
+// folder only after answering(), and threads that serve all projects wait for one only via Errands.
 #pragma once
 
 #include <chrono>
@@ -19,14 +19,14 @@
 
 namespace frag::workbench {
 
-// What has not answered after the first hangs. Those who can do without it wait only the second.
+// Timeouts: after kPatience, a share counts as hanging. Callers that can do without it use kGlance.
 inline constexpr std::chrono::milliseconds kPatience{10'000}, kGlance{1000};
 
-// Thread-safe. The destructor waits for all work.
+// Runs calls that may hang on threads of their own. Thread-safe. The destructor waits for all.
 class Errands {
  public:
-  // Starts `work` on a thread of its own, unless that of this key still runs. Returns its result or
-  // throws its error; nullopt once it has run for `patience`.
+  // Starts `work` on a new thread, or joins the call with this `key` that still runs. Returns its
+  // result or throws its error; nullopt once that call has run for `patience`.
   std::optional<Json> run(const std::string& key, const std::function<Json()>& work,
                           std::chrono::milliseconds patience = kPatience);
 
@@ -36,7 +36,7 @@ class Errands {
       last_;
 };
 
-// Those that answer in that time, and so can be touched now. They may be missing. Thread-safe.
+// Returns the `folders` that answer within `patience`, if only to say they are absent. Thread-safe.
 std::vector<std::filesystem::path> answering(std::vector<std::filesystem::path> folders,
                                              std::chrono::milliseconds patience = kPatience);
 
