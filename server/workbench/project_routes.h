@@ -12,14 +12,15 @@
 
 namespace frag::workbench {
 
+// Returns the command and the final step of a prepared task of any kind.
 TaskPlan plan_task(Project& project, const Task& task);
 
-// `files` is the address below which add_view_routes() answers. The objects must outlive `router`.
+// `files` is the URL prefix of add_view_routes(). All references must outlive `router`.
 void add_project_routes(http::Router& router, Project& project, Tasks& tasks, Labelling& labelling,
                         const std::string& files);
 void add_labelling_routes(http::Router& router, Project& project, Tasks& tasks,
                           Labelling& labelling);
-// Only for a project of a laboratory.
+// Adds the routes of a laboratory's project: removals, withdrawals and the server's /inner/ calls.
 void add_shared_routes(http::Router& router, Project& project, Tasks& tasks, Labelling& labelling);
 
 }  // namespace frag::workbench

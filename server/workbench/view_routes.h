@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The requests for images and files. Neither <img> nor a link can send a token, so their addresses
-// have a key that only the page knows.
+// The requests for images and files. <img> and links cannot send a token, so their URLs have a key.
 #pragma once
 
 #include <string>
@@ -11,7 +10,7 @@
 
 namespace frag::workbench {
 
-// Answers below "/files/KEY/"; the caller checks the key. `project` must outlive `router`.
+// Adds the GET routes below "/files/KEY/"; the caller checks KEY. `project` must outlive `router`.
 void add_view_routes(http::Router& router, Project& project);
 
 }  // namespace frag::workbench
