@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The task "export": a model for other programs, or the maps of a result that has none yet.
+// The task "export": writes a model for other programs, or the maps of a result that has none yet.
 #pragma once
 
 #include <filesystem>
@@ -13,12 +13,13 @@ namespace frag::workbench {
 
 inline constexpr const char* kExports = "exports";
 
-// `asked` has the `form` "maps" and a `result`; or a form of `fragtrain export`, a `model` and the
-// `bits` of its images. Only the last few exports are kept. HttpError 400 and 404.
+// Stores the request for an export, and returns its task. `asked` has the `form` "maps" and a
+// `result`; or a form of `fragtrain export`, a `model` and the `bits` of its images. Only the last
+// three exports are kept. HttpError 400 for another form, 404 for an unknown model or result.
 Task prepare_export(Project& project, const Json& asked);
 TaskPlan plan_export(Project& project, int number);
 
-// Of the export of a model: its files, and what the command has said about them. HttpError 404.
+// Returns the files of a model's export, then the command's README.txt. HttpError 404 if not kept.
 std::vector<std::filesystem::path> files_of_export(const Project& project, int number);
 
 }  // namespace frag::workbench

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The views Sort and Paint: a person's labels and strokes, and what fragtrain makes of them
-// meanwhile. server/workbench/requests.md has the keys of the requests. Thread-safe.
+// The views Labels and Paint: a person's labels and strokes, and fragtrain's live proposals for
+// them. server/workbench/requests.md has the keys of the requests. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -15,23 +15,25 @@ namespace frag::workbench {
 
 class Labelling {
  public:
-  // `project` must outlive it.
-  explicit Labelling(Project& project);
+  explicit Labelling(Project& project);  // `project` must outlive this object
 
-  // All images of the folder, with the classes, labels and strokes so far.
+  // Returns the labelling state (settings, classes, labels, strokes) and the names of all `images`.
   Json describe();
-  // These store a change, and return all of that but the images.
+  // change_class() adds, renames or removes a class, label() stores labels of images, and paint()
+  // draws or undoes a stroke. Each returns the new state, as describe() does but without `images`.
   Json change_class(const Json& asked);
   Json label(const Json& asked, const std::string& person);
   Json paint(const Json& asked, const std::string& person);
 
-  // As Assistant::ask().
+  // sorting() asks `fragtrain sort` for proposed labels, and preview() asks `fragtrain paint` for
+  // the map of one image. Both answer as Assistant::ask().
   Json sorting();
   Json preview(const Json& question);
-  void stop_if_starting();
-  // Before a task. It also ends a painter that holds the features of a slide, about a gigabyte.
+  void stop_if_starting();  // ends `sort` and `paint` if they are not ready yet
+  // Frees resources before a task: ends `sort` and `paint` if they are still starting, and `paint`
+  // also if it holds the features of a slide, about a gigabyte.
   void make_room();
-  // Ends both commands, and removes their copies of the images.
+  // Ends `fragtrain sort` and `fragtrain paint`, and deletes their copies of the images.
   void forget_images();
 
  private:

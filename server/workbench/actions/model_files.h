@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A model as one file for a colleague, with its name and colours, and the task "open" for such a
-// file.
+// Saves a model as one file, with its name and colours, and imports such a file (the task "open").
 #pragma once
 
 #include <filesystem>
@@ -13,15 +12,15 @@
 
 namespace frag::workbench {
 
-// Its weights, which every command takes. Errors as model_folder().
+// Returns a model's weights file as bytes, with its name and colours. Errors as model_folder().
 std::string model_as_file(const Project& project, int number);
-// The bytes of a file of weights, after `change` has edited its model card.
+// Returns the bytes of the weights `file` with the model card edited by `change`; writes nothing.
 std::string with_other_card(const std::filesystem::path& file,
                             const std::function<void(Json&)>& change);
 
-// `asked` has the number of an "upload" with the file, and any module.pt, and perhaps "trust". The
-// model's number is above `used`. HttpError 400 for other uploads; errors as
-// Consents::check_module().
+// Prepares the import of a model, whose number will be above `used`. `asked` has the number of an
+// "upload" with the weights and any module.pt, and perhaps "trust". HttpError 400 if the upload has
+// other files; errors as Consents::check_module().
 Task prepare_opening(Project& project, const Json& asked, int used);
 TaskPlan plan_opening(Project& project, int number);
 

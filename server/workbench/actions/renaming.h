@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Gives a class a new name in what was made with it: models, their results and tests, and the
-// studies of those. The texts of reports and the legends of overlays stay as they are.
+// Renames a class in all that was made with it: models, their results and tests, and the studies of
+// those results. The texts of reports and the legends of overlays stay as they are.
 #pragma once
 
 #include <string>
@@ -10,9 +10,9 @@
 
 namespace frag::workbench {
 
-// `own` is kOwnImages or kOwnPixels. A model that has both classes stays as it is, because only a
-// training can merge them; in its results, the predictions of `from` become `to`. Call it between
-// tasks.
+// Renames the class `from` to `to` in the models, results, tests and studies of the labels `own`
+// (kOwnImages or kOwnPixels). A model that has both classes stays as it is, since only a training
+// can merge them; in its results, the predictions of `from` become `to`. Call it between tasks.
 void rename_in_outputs(Project& project, const std::string& own, const std::string& from,
                        const std::string& to);
 

@@ -11,28 +11,28 @@
 
 namespace frag::workbench {
 
-// In the folder of a result: the `value` of each `class` in its label images.
+// The table in a result's folder that gives the pixel `value` of each `class` in the label images.
 inline constexpr const char* kLabelValues = "label-values.csv";
 
-// The "key" and "help" of each option by which new images may be read otherwise than in training.
+// Lists the "key" and "help" of each option that reads new images differently than in training.
 Json options_of_reading();
-// The names of the images in the "upload" or "folder" of `asked`. Channel files that the project
-// joins are one image. HttpError 404.
+// Returns the names of the images in the "upload" or "folder" of `asked`. Channel files that the
+// project joins count as one image. HttpError 404 if the upload or folder does not exist.
 std::vector<std::string> images_to_apply_to(const Project& project, const Json& asked);
 
-// `asked` has the kind of task as "do", the number of a "model", and that of an "upload" or a
-// "folder" below the root. HttpError 404 if one does not exist; errors as Consents::check_module().
-// With "resume", the number of an unfinished task of that kind, it goes on with that one.
+// Stores a request to apply a model, and returns its task. `asked` has "do" ("classify" or "test"),
+// the number of a "model", and an "upload" number or a "folder" below the root; or, as "resume",
+// the number of an unfinished task. HttpError 404 if one is unknown; see Consents::check_module().
 Task prepare_applying(Project& project, const Json& asked);
 TaskPlan plan_applying(Project& project, const Task& task);
 
-// The GeoJSON `outlines` that "classify" would write for one `image` of `asked`. Of a slide, they
-// cover a `box` around the pixel `at`. Errors as prepare_applying() and run_child().
+// Runs the `model` on one `image` of `asked`, and returns the GeoJSON `outlines`; for a slide, only
+// in a `box` around the pixel `at`. Errors as prepare_applying() and run_child().
 Json outlines_by_model(Project& project, Json asked);
 
-// With its upload, unless another result, a reviewed prediction or a stroke needs that.
+// Deletes a result, and its upload unless another result, a review or a stroke needs the upload.
 void remove_result(Project& project, int number);
-// The command that writes only the maps of a result, into `folder`.
+// Returns the command that writes only the maps of the result `number`, into `folder`.
 std::vector<std::string> command_for_maps(Project& project, int number,
                                           const std::filesystem::path& folder);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The task "study", which runs `fragtrain study` on results. A study keeps its number and its named
-// points when it is evaluated again. server/workbench/requests.md lists its keys.
+// The task "study", which runs `fragtrain study` on results. A study keeps its number and its
+// labelled points when it is evaluated again. server/workbench/requests.md lists its keys.
 #pragma once
 
 #include <filesystem>
@@ -12,36 +12,37 @@
 
 namespace frag::workbench {
 
-// What was last asked for each, with its "number". If that has succeeded, it also has "command",
-// "when" and "has_new_points".
+// Lists the last request of each study, with its "number". A study that has succeeded also has
+// "command", "when" and "has_new_points".
 Json list_studies(Project& project);
 
-// HttpError 404 if the study, a result or the table does not exist, and 400 for a result that was
-// measured before 0.6.0.
+// Stores the request for a new study, or for the existing "study", and returns its task. HttpError
+// 404 for an unknown study, result or table, and 400 for a result from before release 0.6.0.
 Task prepare_study(Project& project, const Json& asked);
 TaskPlan plan_study(const Project& project, const Task& task);
 
-// These two read the table with that "name", in an "upload" or else among the images. Errors as
-// read_table(); the first gives HttpError 400 without two titles.
+// Returns the column titles of the file `table["name"]`, in `table["upload"]` or else among the
+// images. HttpError 400 if it has fewer than two; errors as read_table().
 Json titles_of_table(const Project& project, const Json& table);
-// Its "titles", and its "wells", each with its "plate", "well" and "cells"; none for another
-// kind of table.
+// Reads `table` ("name", perhaps "upload") as a plate map. Returns its "titles" and its "wells",
+// each with "plate", "well" and "cells"; both are empty for another table. Errors as read_table().
 Json plate_map_in_table(const Project& project, const Json& table);
 
-// The file specimens.csv of a study of that result alone, by the project's rule for specimens.
-// HttpError 404 if the project has no such rule.
+// Runs a study of one result, with the project's rule for specimens, and returns the text of its
+// specimens.csv. HttpError 404 if the project has no such rule.
 std::string table_of_specimens(const Project& project, int result);
 
-// As list_points(), with the number of the "result" of each, and without those of deleted results.
-// This and the next throw HttpError 409 unless the study is evaluated.
+// Returns a study's points as list_points() does, each with the number of its "result"; those of
+// deleted results are left out. HttpError 409 unless the study is evaluated.
 Json list_points_of_study(Project& project, int study);
-// `asked` has the "point" and its "class". HttpError 409 if its "x" and "y" are no longer those.
+// Stores the "class" that `person` gives to a "point" of a study. HttpError 409 unless the study is
+// evaluated and the point still lies at the "x" and "y" in `asked`.
 void name_point_of_study(Project& project, int study, const Json& asked, const std::string& person);
 
 void remove_study(Project& project, int study);
-// Deletes the pictures and names of a result's images. The choices and the named points stay.
+// Deletes a result, and all outputs that may show it, from all studies. Settings and points stay.
 void remove_from_studies(Project& project, int result);
-// Deletes every study that has ever had this result.
+// Deletes every study that has ever included this result.
 void remove_studies_with(Project& project, int result);
 
 }  // namespace frag::workbench

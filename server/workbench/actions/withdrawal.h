@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// Takes files out of a shared project.
+// Takes files out of a shared project: by a plain removal, or by a withdrawal of consent.
 #pragma once
 
 #include "server/workbench/files/traces.h"
@@ -8,22 +8,21 @@
 
 namespace frag::workbench {
 
-// Errors as paths_of().
+// Deletes files, but keeps models, and a record for a later withdrawal. Errors as paths_of().
 void remove_files(Project& project, const NamedFiles& named);
 
-// Nobody knows what they have learned from, so a withdrawal leaves them, and says so.
+// Counts the imported models. Their training images are unknown, so a withdrawal only reports them.
 std::int64_t count_imported_models(const Project& project);
 
-// Removes what files_with_traces() has found for these marks, with the labels and all that was
+// Deletes what files_with_traces() has `found` for these marks, with the labels and all that was
 // computed from it. Call it while no command of the project runs. It can be repeated after an
-// interruption. Returns the numbers of `files`, `models` and `results` that it has deleted, and of
-// the `originals` in offered folders, which stay. `names` lists the `files`, the files `removed`
-// before, and the `tables` that have lost rows. `copies` is as copies_on_grids(); the caller
-// deletes those.
+// interruption. Returns the numbers of deleted `files`, `models` and `results`, and of the
+// `originals` in offered folders, which stay. `names` lists the `files`, the files `removed`
+// before, and the `tables` that have lost rows. The caller must delete the `copies` on grids.
 Json withdraw_files(Project& project, const TracedFiles& found, const Marks& marks);
 
-// A random text for the last `removal` and for the last `withdrawal`, if there was one. Open pages
-// compare them with those that they know.
+// Returns a random id of the last `removal` and of the last `withdrawal`, if any. An open page
+// notices by a changed id that files have left the project.
 Json last_departures(const Project& project);
 
 }  // namespace frag::workbench
