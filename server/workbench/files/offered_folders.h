@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The operator's folders to which the images of a shared project link. They often lie on network
-// shares, which come and go.
+// Links the images of a shared project to the folders that the operator offers (--offer). These
+// folders often lie on network shares, which come and go.
 #pragma once
 
 #include <filesystem>
@@ -12,17 +12,16 @@
 
 namespace frag::workbench {
 
-// Links each file of a folder outside the project from a folder of its name among the images.
-// Returns that `folder`, and how many files were `added`, `withdrawn` before, or `passed` over.
+// Makes a link to each file of `outside`, in a folder of the same name among the project's images.
+// Returns that `folder`, and how many files were `added`, refused as `withdrawn`, or `passed` over.
 Json link_folder(Project& project, const std::filesystem::path& outside);
 
-// Whether this process cannot list the folder, or finds it empty, as a mount point without its
-// share is.
+// Whether `folder` cannot be listed or is empty, like a mount point whose share is not mounted.
 bool is_away(const std::filesystem::path& folder);
 
-// A sentence for each folder that is away while images still link to it.
+// Returns a message for each offered folder that is_away() while images still link to it.
 std::vector<std::string> notes_on_away_folders(const Project& project);
-// HttpError 409 with the first of those, so that no task works on a part of the images.
+// Throws HttpError 409 if images link to a folder that is away, so that no task misses images.
 void require_all_folders(const Project& project);
 
 }  // namespace frag::workbench

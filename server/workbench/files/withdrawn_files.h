@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The files that were withdrawn from a shared project. They are in the same record as those of
-// `frag withdraw`, so every command of the project skips these images under any name.
+// The digests (marks) of the files that were withdrawn from a shared project. They share the record
+// of `frag withdraw`, so every command of the project skips these images under any name.
 #pragma once
 
 #include <filesystem>
@@ -12,31 +12,30 @@
 
 namespace frag::workbench {
 
-// The record is that of this dataset.
+// Returns the path of the training's dataset, under which the project's withdrawals are recorded.
 std::filesystem::path dataset_of_training(const std::filesystem::path& work);
-// It reads a large file only once while that is unchanged. Thread-safe.
+// Returns the withdrawal mark of a file's content. It is cached for large files. Thread-safe.
 std::string mark_of_file(const std::filesystem::path& path);
-// It is the same in all projects of a laboratory, and tells nothing without the laboratory's key.
+// Returns a digest of `text`, keyed by the laboratory's secret and equal in all its projects.
 std::string mark_of_text(const Project& project, const std::string& text);
-// It stands for a file of an offered folder that cannot be read.
+// Returns the mark that stands in for a link's `target` while that file cannot be read.
 std::string mark_of_link(const Project& project, const std::filesystem::path& target);
 
-// The copies of its images that the project with that work folder has sent to grids, as a list of
-// objects with an `address` and an `id`.
+// Lists the copies of images that the project in `work` has sent to grids, as {"address", "id"}.
 Json copies_on_grids(const std::filesystem::path& work);
 
 inline constexpr const char* kRemovedFiles = "removed.json";
-// By their marks, the first `arrival` and the `size` of removed files, and their names among
-// `files` and `uploads`. Models and results may still have them. A link that could not be read has
-// its `original` instead of a size.
+// Returns the files that were removed but not withdrawn, which models and results may still hold.
+// Each mark has the first `arrival`, the `size`, and the names among `files` and `uploads`. A link
+// that could not be read has its `original` instead of a size.
 Json record_of_removed(const Project& project);
 
 class WithdrawnFiles {
  public:
-  // It has none unless the project is shared: its owner can admit images again by a command.
+  // Loads a shared project's marks. Other projects get none: their owner can readmit images anyway.
   explicit WithdrawnFiles(const Project& project);
 
-  // It reads the file only if anything was withdrawn.
+  // Whether the content of `file` was withdrawn. Reads the file only if there are any marks.
   bool has(const std::filesystem::path& file) const;
   const Marks& marks() const { return marks_; }
 
