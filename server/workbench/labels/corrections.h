@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // The labels that a person has given on the page: corrections.csv or, for images that had none,
-// sorted.csv. People may also edit both. A correction holds only for the origin of classes under
-// which it was made, such as one column of a table.
+// sorted.csv. People may also edit both files. A correction applies only while the classes come
+// from the same origin as when it was made, such as one column of a table.
 #pragma once
 
 #include <filesystem>
@@ -21,39 +21,39 @@ namespace frag::workbench {
 
 inline constexpr const char* kLeftOutByUser = "(left out)";
 
-// By the name of an image below the root: its class; an empty one leaves it out.
+// The class of each image, by its name below the root. An empty class leaves the image out.
 using Corrections = std::map<std::string, std::string>;
 
 // Holds the project's lock while it exists, and stores each change before it returns.
 class CorrectionTable {
  public:
-  // The table for these settings. Errors as NamedRows.
+  // Opens sorted.csv if `settings.own` is kOwnImages, else corrections.csv. Errors as NamedRows.
   CorrectionTable(Project& project, const Settings& settings);
 
   Corrections classes() const;
-  // By the names below the folder of the settings.
+  // Returns each label with its first class and origin, by the name below the settings' folder.
   LabelHistory history() const;
-  // The author of each, by the name below the root; empty unless the project is shared.
+  // Returns who gave each label, by the name below the root; empty unless the project is shared.
   std::map<std::string, std::string> authors() const;
-  // About rows that do not apply.
+  // Returns messages about the rows that do not apply: other origin of classes, or changed file.
   std::vector<std::string> notes() const;
 
-  // Lets the rows follow renamed images, tables and folders.
+  // Updates the rows whose image, table or folder was renamed.
   void follow();
-  // From now on, its rows hold for these settings, which read the same labels in more folders.
+  // Makes the rows apply under the settings `wider`, which read the same labels in more folders.
   void pass_to(const Settings& wider);
 
   struct Change {
     std::string image;
-    std::optional<std::string> class_name;  // absent: it is taken back
-    std::string how = {};                   // empty: as before
+    std::optional<std::string> class_name;  // absent: undo the label; empty: leave the image out
+    std::string how = {};                   // how the label came about; empty: unchanged
   };
-  // All or none. Errors as below() and checked_class().
+  // Stores all `changes` with `person` as author, or none. Errors as below() and checked_class().
   void change(const std::vector<Change>& changes, const std::string& person);
   void rename(const std::string& from, const std::string& to);
 
-  // Notes the classes with which a model first sees the images. If earlier models have learned the
-  // images as they are given, `seen` has those classes.
+  // Before a training: fills the column `first`, the class with which a model first saw each image.
+  // `seen` has the uncorrected classes if earlier models have learned those; else it is empty.
   void note_first(const Corrections& seen);
 
  private:
@@ -73,11 +73,11 @@ class CorrectionTable {
   NamedRows table_;
 };
 
-// The labels that the view Labels shows, by the names below the folder of the settings. While the
-// images have classes of their own, that includes those that a correction leaves out.
+// Returns the labels that the view Labels shows, by the name below the settings' folder. If the
+// classes come from folders or a table, this includes the images that a correction leaves out.
 LabelHistory labels_to_sort(Project& project);
 
-// In its normal form. Errc::bad_input if that is no name for a class.
+// Returns `name` trimmed and in Unicode normal form. Errc::bad_input if it is no valid class name.
 std::string checked_class(const std::string& name);
 
 }  // namespace frag::workbench

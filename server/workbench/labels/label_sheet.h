@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A person's labels reach `fragtrain auto` as ordinary tables and masks, so a user's files stay as
-// they are.
+// Passes a person's labels to `fragtrain auto` as ordinary tables and masks, in the work folder.
 #pragma once
 
 #include "server/workbench/labels/corrections.h"
@@ -12,13 +11,13 @@ namespace frag::workbench {
 inline constexpr const char *kLabelSheet = "labels.csv", *kLabelHistory = "history.csv";
 
 struct TrainingInput {
-  Json keys;               // of the recipe
-  bool is_joined = false;  // the images are in kJoinedImages
+  Json keys;               // the keys of the training's recipe
+  bool is_joined = false;  // train on the links in kJoinedImages, not on the settings' folder
 };
 
-// If the table has labels, it writes labels.csv and
-// history.csv into the work folder, and the keys name the first. `was_seen`: a model has learned
-// the images before. Errors as scan_for_recipe(); Errc::bad_input for fewer than two classes.
+// Returns the recipe keys for a training with the person's corrections, reviews or strokes. Writes
+// labels.csv and history.csv into the work folder if needed. `was_seen`: a model has learned the
+// images before. Errors as scan_for_recipe(); Errc::bad_input for fewer than two classes.
 TrainingInput input_for_training(Project& project, const Settings& settings, CorrectionTable& table,
                                  bool was_seen);
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A person's strokes: a grey mask per image in strokes/, with 0 for no label. That of a slide has
-// fewer pixels than the slide. strokes.csv has the content of each image, so that its mask follows
-// it. Thread-safe.
+// A person's brush strokes: a grey mask per image in strokes/, with 0 for no label, scaled down for
+// a slide. strokes.csv has each image's digest, so that masks follow renamed files. Thread-safe.
 #pragma once
 
 #include <array>
@@ -21,69 +20,68 @@
 
 namespace frag::workbench {
 
-inline constexpr double kMostStrokePixels = 1 << 24;  // a larger image is a slide
+inline constexpr double kMostStrokePixels = 1 << 24;  // per mask; a larger image counts as a slide
 
-// A dropped file is named as if kDroppedFiles were a folder of the root: "(dropped)/2/a.png".
+// The prefix that names an uploaded file as if it lay below the root, as in "(dropped)/2/a.png".
 inline constexpr std::string_view kDroppedFiles = "(dropped)/";
-// Commands find the measured images from outside the folder of the settings in this subfolder.
+// The subfolder in which commands find the images that add_measured_image() has added.
 inline constexpr const char* kMeasuredImages = "measured images";
 inline constexpr const char* kJoinedStrokes = "joined-strokes";
 
 struct Stroke {
-  std::string image;                          // below the root
-  std::uint8_t value = 0;                     // 0 erases
-  double radius = 1;                          // in pixels of the page
-  std::vector<std::array<double, 2>> points;  // x and y, at least one
+  std::string image;                          // the image's name below the root
+  std::uint8_t value = 0;                     // the class's value in the mask; 0 erases
+  double radius = 1;                          // in pixels of the full-size image
+  std::vector<std::array<double, 2>> points;  // the polyline as (x, y); at least one point
 };
 
-// Gives that value to the pixels whose centre is within the radius of the line. Returns the number
-// and the earlier value of each that it has changed.
+// The index (y * width + x) and the earlier value of each pixel that a stroke has changed.
 using Overpainted = std::vector<std::pair<std::uint32_t, std::uint8_t>>;
+// Sets the pixels of `mask` whose centre is within the stroke's radius to the stroke's value.
 Overpainted draw_stroke(Image& mask, const Stroke& stroke);
 
-// The masks as a recipe names them, from the folder of the settings.
+// Returns the recipe's path pattern for the stroke masks, relative to the images in `folder`.
 std::string pattern_of_strokes(const Project& project, const std::string& folder);
-// It need not exist. Errors as below().
+// Returns the path of an image's stroke mask, which need not exist. Errors as below().
 std::filesystem::path mask_of_strokes(const Project& project, const std::string& image);
 
-// Lets a person paint on an image outside the folder of the settings. Errors as Brush::paint(), and
-// HttpError 409 if the settings find no specimen in its name.
+// Lets a person paint on a "measured" image: one of a result, outside the settings' folder. Errors
+// as Brush::paint(), and HttpError 409 if the settings find no specimen in its name.
 void add_measured_image(Project& project, const std::string& image);
-// Those of them that still exist, and lie outside that folder.
+// Returns the images from add_measured_image() that are unchanged and lie outside `folder`.
 std::vector<std::string> measured_images(Project& project, const std::string& folder);
-// Links `joined` to the images of that folder and the measured ones, and kJoinedStrokes next to it
-// to their masks, which then have the pattern_of_joined_strokes().
+// Fills `joined` with links to the images of `folder` and to the measured images, and its sibling
+// kJoinedStrokes with links to their masks, which pattern_of_joined_strokes() then finds.
 void join_measured_images(Project& project, const std::string& folder,
                           const std::filesystem::path& joined);
 std::string pattern_of_joined_strokes();
 bool has_strokes_in_upload(Project& project, int upload);
 
-// Lets the masks follow renamed images. Returns the measured images and those below that folder
-// that have one.
+// Moves the masks of renamed images. Returns the images with strokes, in `folder` or measured, and
+// adds to `notes` a message for each mask that does not apply.
 std::vector<std::string> follow_strokes(Project& project, const std::string& folder,
                                         std::vector<std::string>& notes);
-// The names of those who have painted on each image; empty unless the project is shared.
+// Returns who has painted on each image, separated by spaces; empty unless the project is shared.
 std::map<std::string, std::string> painters_of_images(const Project& project);
-// It changes with every stroke.
+// Returns a digest of all stroke masks, to tell whether the strokes have changed.
 std::string stamp_of_strokes(Project& project);
-// Removes their masks, and all that the table says about them.
+// Deletes the stroke masks of `images`, and blanks their rows in strokes.csv.
 void remove_strokes(Project& project, const std::set<std::string>& images);
-// Errc::bad_input if a reader would take the smaller mask of one of these slides for that of its
-// cropped part.
+// Throws Errc::bad_input if the stroke mask of one of `images` has exactly the size of the cropped
+// image, because a reader would then take the scaled-down mask for one of the cropped part.
 void require_masks_of_whole_pages(const Project& project, const std::vector<std::string>& images);
-// Those in the masks of these images.
+// Returns the mask values, except 0, that occur in the strokes on `images`.
 std::set<std::uint8_t> painted_values(const Project& project,
                                       const std::vector<std::string>& images);
 
 class Brush {
  public:
-  // `project` must outlive it.
-  explicit Brush(Project& project);
+  explicit Brush(Project& project);  // `project` must outlive this object
 
-  // Stores the mask, and returns a number for undo(). Errc::bad_input for an image with several
-  // pages.
+  // Draws and stores a stroke, and returns its number for undo(). Errc::bad_input for an image with
+  // several pages, unless the settings choose one.
   std::uint64_t paint(Stroke stroke, const std::string& person);
-  // Later strokes stay. HttpError 404 unless it is among the last 200 since the start.
+  // Undoes one stroke; later ones stay. HttpError 404 unless it is among this object's last 200.
   void undo(std::uint64_t number);
 
  private:
@@ -98,7 +96,7 @@ class Brush {
 
   Project& project_;
   std::deque<Done> done_;  // the project's lock guards it
-  std::uint64_t strokes_;  // it begins at the time, because a page can outlive this process
+  std::uint64_t strokes_;  // the last number; seeded by the clock, as a page outlives restarts
 };
 
 }  // namespace frag::workbench
