@@ -17,27 +17,27 @@ namespace frag::workbench {
 
 inline constexpr const char* kClassTable = "classes.csv";
 
-// Holds the project's lock while it exists, and stores each change before it returns. `own` is
-// kOwnImages or kOwnPixels.
+// Holds the project's lock while it exists. add(), remove() and rename() store their change at
+// once. `own` is kOwnImages for the classes of whole images, or kOwnPixels for painted ones.
 class ClassTable {
  public:
   // Errors as NamedRows.
   explicit ClassTable(Project& project);
 
-  // The number of each one's colour, by name. New ones get the next free numbers.
+  // Returns {class: colour number} for `names`. A new class gets the next free number; see keep().
   Json colours(const std::vector<std::string>& names);
-  // Stores those.
+  // Writes the table, with the colours that colours() has given to new classes.
   void keep();
 
-  // In the order in which they were named.
+  // Returns the classes that a person has added for the labels `own`, in the order of the table.
   std::vector<std::string> named(const std::string& own) const;
-  // In the masks of strokes, by class.
+  // Returns the pixel value (1 to 254) of each painted class in the stroke masks.
   std::map<std::string, std::uint8_t> values() const;
 
-  // Errc::bad_input for the 255th class of pixels.
+  // Adds a class to the labels `own`, if it is new. Errc::bad_input for the 255th painted class.
   void add(const std::string& own, const std::string& name);
   void remove(const std::string& own, const std::string& name);
-  // A new name keeps the colour and the value. HttpError 409 if `to` is painted already.
+  // Renames a class; a new name keeps the colour and value. HttpError 409 if `to` has a value.
   void rename(const std::string& own, const std::string& from, const std::string& to);
 
  private:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the user has allowed since the workbench started. None of it is in the work folder, so a
-// stranger's folder can neither run code nor send images away. Thread-safe.
+// The user's consents, since the start, to run modules and to use a grid. None is stored in the
+// work folder, so a stranger's folder can neither run code nor send images away. Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -19,18 +19,18 @@ inline constexpr const char* kModuleFile = "module.pt";
 
 class Consents {
  public:
-  // Members of a shared project cannot consent for its machine. It has that `invitation`, or none.
+  // Members of a shared project cannot consent; it uses the operator's grid `invitation`, if any.
   Consents(bool is_shared, std::filesystem::path invitation);
 
-  // HttpError 412 if a TorchScript module lies in `folder`, unless the user `trusts` it now or has
-  // done so before; 403 if it is shared.
+  // Guards against code in a model: HttpError 412 if `folder` has a TorchScript module, unless the
+  // user `trusts` it in this or an earlier call. In a shared project, any module gives 403.
   void check_module(const std::filesystem::path& folder, bool trusts = false);
 
-  // Null forgets it. Errc::bad_input if it is no invitation to a grid; HttpError 403 if shared.
+  // Sets the grid invitation; null forgets it. Errc::bad_input if invalid; HttpError 403 if shared.
   void take_invitation(const Json& invitation);
-  // Empty without an invitation.
+  // Returns the address of the grid; empty without an invitation.
   std::string grid_address() const;
-  // HttpError 409 without one.
+  // Returns the file with the grid invitation, for --invitation. HttpError 409 if there is none.
   std::filesystem::path invitation_file() const;
 
  private:

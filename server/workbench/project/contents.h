@@ -14,11 +14,11 @@
 
 namespace frag::workbench {
 
-// Thread-safe.
+// A cache of fingerprints of the contents of files. Thread-safe.
 class Contents {
  public:
-  // "BYTES-DIGEST", which is kept while the file is unchanged; empty if it cannot be read. Of a
-  // file over 1 MiB, the digest is of 16 blocks, so a slide takes no longer than an image.
+  // Returns the fingerprint "BYTES-DIGEST" of `file`; empty if it cannot be read. Above 1 MiB, the
+  // digest covers only 16 blocks, so a slide takes no longer than an image.
   std::string of(const std::filesystem::path& file);
 
  private:
@@ -26,31 +26,31 @@ class Contents {
   std::map<std::string, std::pair<std::string, std::string>> known_;  // stamp and content, by path
 };
 
-// Whether it is a file that this process can open. Unlike may_read(), it knows the confinement.
+// Whether this process can open the regular `file`. Unlike may_read(), it sees Landlock's limits.
 bool can_open(const std::filesystem::path& file);
 
-// It changes when a file is written or replaced; empty if there is none.
+// Returns a file's inode, size and mtime as a text, to notice changes; empty if it is no file.
 std::string stamp_of(const std::filesystem::path& file);
 
-// "a.tif" for "a.tif#2#0,0,64,64", unless a file below `root` has that whole name.
+// Strips page and box, as from "a.tif#2#0,0,64,64" to "a.tif", unless root/entry exists as it is.
 std::string file_of_entry(const std::filesystem::path& root, const std::string& entry);
 
-// Brings these rows of a table with the columns `path`, `content` and `was` in line with the files
-// below root/folder. A row follows its content. If its path now has another image, and its own is
-// nowhere, the path moves to `was`. Returns whether a cell has changed.
+// Updates the `path` of each row whose file, known by its `content`, was renamed or moved below
+// root/folder. If another image has taken the path and the row's own is nowhere, the path moves to
+// the column `was`. Returns whether a cell has changed.
 bool follow_contents(const NamedRows& table, const std::vector<NamedRows::Row*>& rows,
                      const std::filesystem::path& root, const std::string& folder,
                      Contents& contents);
 
-// In the column `content`: the row stays with its path.
+// In the column `content`, this value pins a row to its path, whatever the file contains.
 inline constexpr const char* kAnyContent = "any";
 
-// Those of these contents that several files below root/folder have.
+// Returns those fingerprints in `some` that two or more files below root/folder have.
 std::set<std::string> copied_contents(const std::set<std::string>& some,
                                       const std::filesystem::path& root, const std::string& folder,
                                       Contents& contents);
 
-// "folder/name", or only the name if the folder is ".".
+// Returns "folder/name", or only `name` if `folder` is ".".
 std::string below_root(const std::string& folder, const std::string& name);
 
 }  // namespace frag::workbench

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The files that are the channels of one field, as the commands join them.
+// Finds the files that are the channels of one field of view, as the commands join them.
 #pragma once
 
 #include <filesystem>
@@ -12,22 +12,21 @@
 
 namespace frag::workbench {
 
-// The fields that a command would find if it were given any of the folders in these names. Those of
-// outer folders come first, and a file may be in several.
+// Groups the file `names` into fields by the channel `marks`, once for each folder in the names, as
+// a command on that folder would. Outer folders come first, and a file may be in several fields.
 std::vector<ChannelField> fields_at_any_depth(const std::vector<std::string>& names,
                                               const std::vector<std::string>& marks);
 
-// The file with that name below `folder`, with the `channel_files` of its field if it has all.
-// Thread-safe.
+// Returns the entry for folder/name, with `channel_files` if its field is complete. Thread-safe.
 LabelledFile field_of(const std::filesystem::path& folder, const std::string& name,
                       const Settings& settings);
 
-// Links `to`/`name` to that file, and likewise its other channels. Returns the links.
+// Makes links in `to` for folder/name and its other channel files. Returns an entry with the links.
 LabelledFile link_field(const std::filesystem::path& folder, const std::string& name,
                         const Settings& settings, const std::filesystem::path& to);
 
-// If most of these sorted names of images look like channels: their `marks` for `channel_files`,
-// how many `fields` these make, the `files` of one, and whether that `is_likely`. Otherwise null.
+// Proposes to join files as channels if at least half of the sorted `names` fit; else null. Returns
+// the `marks` for `channel_files`, the number of `fields`, the `files` of one, and `is_likely`.
 Json offer_to_join(const std::vector<std::string>& names);
 
 }  // namespace frag::workbench

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The images of a folder with the classes and groups that settings give them. No image is opened.
+// Lists a folder's images with the class and group that the settings give each. Opens no image.
 #pragma once
 
 #include <filesystem>
@@ -11,11 +11,11 @@
 
 namespace frag::workbench {
 
-// "a.tif", or "a.tif#2#0,0,64,64" if a table gives a page and a box.
+// Returns an entry's unique name: "a.tif", or "a.tif#2#0,0,64,64" if it has a page and a box.
 std::string entry_name(const LabelledFile& entry);
 
-// The answer to GET /v1/images (server/workbench/requests.md). If the settings do not fit the
-// files, it has the "problem", and all images are left out.
+// Returns the answer to GET /v1/images (server/workbench/requests.md). If the settings do not fit
+// the files, "problem" says why, and all images are listed as left out.
 Json list_images(const std::filesystem::path& images, const Settings& settings);
 
 }  // namespace frag::workbench

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The values in a request. All throw HttpError 400 with the name of one that is missing or wrong.
+// Reads the values of an HTTP request. A missing or invalid parameter gives HttpError 400.
 #pragma once
 
 #include <optional>
@@ -11,21 +11,21 @@
 
 namespace frag::workbench {
 
-// From the route, else from the query.
+// Returns the parameter `name` from the route's captures, or else from the query.
 std::string text_in(const http::Request& request, const char* name);
-// From 0 to 2^30.
+// Returns the parameter `name` as a number from 0 to 2^30, or `otherwise` if the query lacks it.
 int whole_number_in(const http::Request& request, const char* name,
                     std::optional<int> otherwise = {});
-// "X,Y,WIDTH,HEIGHT"; nullopt if it is not given.
+// Parses the query parameter `name` as "X,Y,WIDTH,HEIGHT"; nullopt if it is not given.
 std::optional<Box> box_in(const http::Request& request, const char* name);
 
-Json json_in(const http::Request& request);
+Json json_in(const http::Request& request);  // parses the body, of at most 1 MiB
 
-// The header in which a laboratory names the person behind a request. Without one, it is empty.
+// The header in which a laboratory names the person behind a request.
 inline constexpr const char* kPersonHeader = "x-frag-person";
-std::string person_in(const http::Request& request);
+std::string person_in(const http::Request& request);  // kPersonHeader, or empty without it
 
-// 0 to 2^62, from the query.
+// Returns the parameter `name` as a number of bytes, from 0 to 2^62.
 std::uint64_t bytes_in(const http::Request& request, const char* name);
 
 }  // namespace frag::workbench

@@ -13,24 +13,24 @@
 namespace frag::workbench {
 
 struct Surveyed {
-  // A folder that cannot be read gives no proposals.
+  // Surveys the folder `images`, and adds the proposed keys to `chosen`; none if it is unreadable.
   Surveyed(const std::filesystem::path& images, Settings chosen);
 
-  // Adds the evidence, any question, and the keys for each table of images to an answer of
-  // list_images().
+  // Adds the survey's findings, any question for the user, and the recipe keys for each table of
+  // images to `list`, an answer of list_images().
   void explain(const std::filesystem::path& images, Json& list) const;
-  // As it is now, or blank if no image has a label.
+  // Returns the table of images under these settings; with blank labels if the recipe gives none.
   ImageCells table(const std::filesystem::path& images) const;
 
-  // What `fragtrain auto` will find in the pixels. It reads up to 64 images.
+  // Returns notes on what `fragtrain auto` will find in the pixels. It reads up to 64 images.
   std::vector<std::string> about_pixels(const std::filesystem::path& images) const;
 
   Settings settings;
   FolderSurvey survey;
 };
 
-// The answer to GET /v1/masks. The survey proposes the `labels`, unless the settings have masks
-// with that pattern already. Errors as Settings::scan().
+// Returns the answer to GET /v1/masks: the `values` in the masks that match `pattern`, and a rule
+// for the `labels`, from the settings if they have this pattern. Errors as Settings::scan().
 Json describe_masks(const std::filesystem::path& images, Settings settings,
                     const std::string& pattern);
 
