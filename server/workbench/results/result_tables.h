@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The tables that the page exports, as CSV. A command has written them, and these functions add
-// what a person has said since: labels, reviews, and the threshold of positive objects.
+// The tables that the page exports, as CSV. A command has written them, and these functions add a
+// person's later input: labels, reviews, and the threshold of positive objects.
 #pragma once
 
 #include <string>
@@ -12,15 +12,15 @@ namespace frag::workbench {
 
 inline constexpr const char* kProposals = "labelling/sort/proposals.csv";  // below the work folder
 
-// A row per image. With classes, `final_class` is that of a person or else the prediction, and
-// `final_class_from` says which. With a threshold, a column counts the objects above it.
+// Returns a result's CSV of images. `final_class` is a person's class or else the predicted one,
+// and `final_class_from` says which. With Settings::positive, a column counts positive objects.
 std::string table_of_images(Project& project, int result);
-// A row per object. With a threshold, a column has 1 for those above it.
+// Returns a result's CSV of objects. With Settings::positive, a column has 1 for positive ones.
 std::string table_of_objects(const Project& project, int result);
-// The last proposals of `fragtrain sort`, with the labels as they are now.
+// Returns the last proposals of `fragtrain sort` as CSV, updated with the current labels.
 std::string table_of_proposals(Project& project);
 
-// Notes the classes that a person has given in the folder that a study reads.
+// Writes the classes that a person has corrected into the result's result.json, which studies read.
 void pass_classes_to_study(Project& project, int result);
 
 }  // namespace frag::workbench
