@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A command with --serve, which stays so that it answers within a moment. It keeps no state that
-// the files do not have. Thread-safe.
+// Keeps a fragtrain command running with --serve, so that it answers questions within a moment. All
+// its state is also in files, so it can be ended at any time. Thread-safe.
 #pragma once
 
 #include <filesystem>
@@ -18,25 +18,25 @@ namespace frag::workbench {
 
 struct AssistantPlan {
   std::vector<std::string> command;
-  std::string inputs;  // it starts again if this text or the command changes
+  std::string inputs;  // a stamp of the inputs; the command restarts if it or `command` changes
   std::function<void()> before_start, before_question;
   std::function<void(Json&)> after_answer;
 };
 
 class Assistant {
  public:
-  // It runs in `folder`, and `name` begins the paths of its log and its lock there.
+  // The command will run in `folder`, with the files `name`.log and `name`.lock there.
   Assistant(std::filesystem::path folder, std::string name);
   ~Assistant();
   Assistant(const Assistant&) = delete;
   Assistant& operator=(const Assistant&) = delete;
 
-  // The `command` and a `state`. That is "starting" with its `output` and `progress`, "failed" with
-  // a `problem`, or "ready" with the keys of its answer to that line. After a failure, the next
-  // call starts it again. Errc::bad_input if it refuses the question.
+  // Starts the plan's command if needed, and asks it `line`. Returns the `command` and a `state`:
+  // "starting" with `output` and `progress`, "failed" with a `problem`, or "ready" with the keys of
+  // the answer. The next call restarts a failed command. Errc::bad_input if it refuses `line`.
   Json ask(const AssistantPlan& plan, const std::string& line);
 
-  // Frees the processor for other work. What it has computed is kept.
+  // Ends the command if it is not ready yet, to free the CPU. What it has computed stays on disk.
   void stop_if_starting();
   void stop();
 

@@ -18,8 +18,8 @@
 
 namespace frag::workbench {
 
-// The command of fragtrain that begins with `start`, has the settings of `table`, and ends with
-// those `flags` that only a terminal has.
+// Returns the command line "fragtrain", `start`, the options in `table`, and then `flags`, which
+// are options of the terminal that no table has.
 template <class Options>
 std::vector<std::string> command_line(std::vector<std::string> start,
                                       const operations::Table<Options>& table,
@@ -33,22 +33,22 @@ std::vector<std::string> command_line(std::vector<std::string> start,
 // The labels of the page's controls, by the keys of their settings.
 const Spelling& spelling_of_page();
 
-// It prints its events as JSON, ends with this thread, and first waits for the end of one with that
-// `lock` that a killed workbench has left.
+// Wraps a fragtrain command so that it prints its events as JSON, ends with the thread that starts
+// it, and first takes the file `lock`, which a command left by a killed workbench may still hold.
 std::vector<std::string> guarded(std::vector<std::string> command, const std::string& lock);
 
-// Follows the growing file into which such a command writes. One thread at a time.
+// Follows the growing log file of a command from guarded(). One thread at a time.
 class CommandLog {
  public:
   explicit CommandLog(std::filesystem::path file) : file_(std::move(file)) {}
 
-  // Removes the file, before the next command starts.
+  // Deletes the log file and forgets its content. Call it before the next command starts.
   void clear();
 
-  // "output" has the last 16 KiB as people would see them. "progress" is the current event of that
-  // kind, or null, and "left_out" the first of its kind. "announced" says how long it will take.
+  // Reads new lines, and returns "output" (the last 16 KiB, as text), the current "progress" event,
+  // the first "left_out" event, the "announced" duration, and the "notices" of an error.
   Json describe();
-  // The command's error, or how it ended.
+  // Returns the command's error message, or else a sentence about its exit `status`.
   std::string why_it_failed(int status);
 
  private:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A program that ends with this process in any way, and not already with the thread of the request
-// that has started it. One thread at a time.
+// A child process that outlives the thread of the request that started it, but ends with this
+// process, even after a kill. One thread at a time.
 #pragma once
 
 #include <functional>
@@ -14,8 +14,8 @@ namespace frag::workbench {
 
 class LastingChild {
  public:
-  // Calls `start` on a thread of its own, and throws its errors. The command must come from
-  // ending_with_this_thread().
+  // Calls `start` on a thread that lasts as long as this object, and rethrows its errors. `start`
+  // must run a command from ending_with_this_thread().
   explicit LastingChild(const std::function<std::unique_ptr<ChildProcess>()>& start);
 
   ChildProcess* operator->() const { return process_.get(); }

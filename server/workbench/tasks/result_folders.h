@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What a model has found in uploads and folders. Each run has a folder of its own.
+// The numbered folders of results, tests and studies in the work folder, one for each run.
 #pragma once
 
 #include <filesystem>
@@ -12,27 +12,28 @@
 
 namespace frag::workbench {
 
-// In the folder of a task: what was asked for, and the same once it has succeeded.
+// In a task's folder: kAsked has the request, and kDone is written once the task has succeeded.
 inline constexpr const char *kAsked = "asked.json", *kDone = "done.json";
 inline constexpr const char* kMapsOfResult = "maps";
 inline constexpr const char* kKeptForStudies = "result";  // the folder of `predict --result`
 
-// Below the work folder, for the kinds "classify", "test" and "study".
+// Returns "results", "tests" or "studies", in the work folder, for "classify", "test" or "study".
 std::filesystem::path folder_of_kind(const std::string& kind);
 std::filesystem::path folder_of_task(const Task& task);
 
-// What was asked for each of that kind, with its "number", "command", "when" and count of "images".
+// Lists the finished tasks of a `kind`: the request, "number", "command", "when" and "images".
 Json list_results(const Project& project, const std::string& kind);
-// One of those of "classify". Errors as result_folder().
+// Returns the done.json of the result `number`: its request and command. Errors as result_folder().
 Json describe_result(const Project& project, int number);
-// Those of tasks that have failed or were stopped.
+// Deletes the folders of the classifications and tests that have failed or were stopped.
 void remove_unfinished_results(const Project& project);
-// The highest "model" or "upload" that one names. Its folder may be gone, but the number is taken.
+// Returns the highest number under `key` ("model" or "upload") in any result or test, or 0. Such a
+// number must not be reused, even if its folder is gone.
 int highest_in_results(const Project& project, const char* key);
 
-// Of a finished classification, below the work folder. HttpError 404 if there is none.
+// Returns a finished result's folder, relative to the work folder. HttpError 404 if there is none.
 std::filesystem::path result_folder(const Project& project, int number);
-// The files in a folder of a result, sorted. HttpError 404 if it has no such folder.
+// Returns the sorted files in the subfolder `folder` of a result. HttpError 404 if it is absent.
 std::vector<std::filesystem::path> files_of_result(const Project& project, int number,
                                                    const char* folder);
 

@@ -12,10 +12,10 @@ namespace frag::workbench {
 
 class TaskLimits {
  public:
-  // The time counts from now. `terms` must outlive it.
+  // Starts the task's clock. `terms` must outlive this object.
   explicit TaskLimits(const Terms& terms) : terms_(terms) {}
 
-  // Why the task must end, with the way out; empty while it may go on. Call it often.
+  // Returns a message if the task is over its time or memory limit, and else "". Call it often.
   std::string excess();
 
  private:

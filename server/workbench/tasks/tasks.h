@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// The one command that runs at a time. Its state is a file, so a workbench that was ended or killed
-// continues it at its next start. Thread-safe.
+// Runs a project's tasks, one command at a time. The state is in a file, so a workbench that was
+// ended or killed resumes the task at its next start. Thread-safe.
 #pragma once
 
 #include <atomic>
@@ -22,38 +22,38 @@ struct Task {
   int number = 0;    // of the model, test, result, study or export that it makes
 };
 
-// As `fragtrain models --download` names the usual encoders.
+// The names that `fragtrain models --download` takes for the default encoders of images and maps.
 inline constexpr const char *kForImages = "images", *kForMaps = "maps";
 
 struct TaskPlan {
   std::vector<std::string> command;     // runs in the work folder
-  std::filesystem::path data;           // takes its standard output; empty: the log does
-  std::function<void()> finish;         // after it has succeeded
-  bool reads_images = false;            // so it fails if one of their folders is away
-  std::vector<std::string> encoders{};  // that it may need: kForImages, kForMaps
+  std::filesystem::path data;           // file for the command's standard output; empty: the log
+  std::function<void()> finish;         // called after the command has succeeded
+  bool reads_images = false;            // if so, it fails while an offered folder is away
+  std::vector<std::string> encoders{};  // encoders to download first: kForImages, kForMaps
 };
 
 class Tasks {
  public:
-  // Commands are never read from a file: `plan` makes them again. Continues an interrupted task.
+  // Resumes an interrupted task. `plan` rebuilds its command, since a stored one could be forged.
   Tasks(Project& project, std::function<TaskPlan(const Task&)> plan);
 
-  // HttpError 409 while one runs; otherwise `prepare` writes the files that the task needs.
+  // Calls `prepare`, which writes the task's files, and starts the task. HttpError 409 if one runs.
   void start(const std::function<Task()>& prepare, const std::string& person);
-  // `reason` becomes its problem, unless the one who looks at the page has stopped it.
+  // Asks the task to stop. `reason` is shown as its "problem"; empty if the user has stopped it.
   void stop(const std::string& reason = "");
-  // Lets the task of a shared project begin, if it was asked for at that time.
+  // Lets the waiting task of a shared project start, if its time "asked" equals `asked`.
   void give_turn(std::int64_t asked);
-  // Calls `work` while none can start. HttpError 409 if one runs.
+  // Calls `work` while no task can start. HttpError 409 if a task runs.
   void between_tasks(const std::function<void()>& work);
-  // The same, but it stops one that runs.
+  // Stops any running task for `reason`, waits for its end, and calls `work` while none can start.
   void instead_of_task(const std::string& reason, const std::function<void()>& work);
-  // Within those: removes all traces of the last one.
+  // Deletes the last task's state and log. Call it within between_tasks() or instead_of_task().
   void forget_last();
 
-  // Null before the first task. Else "kind", "number", "state" (running, done, stopped or failed),
-  // "resumed", "command", "problem", and the keys of CommandLog::describe(). In a shared project
-  // also "by", "asked" (in milliseconds since 1970), "waiting", "stopping" and "encoders".
+  // Returns the current or last task, or null: "kind", "number", "state" (running, done, stopped or
+  // failed), "resumed", "command", "problem", and the keys of CommandLog::describe(). A shared
+  // project adds "by", "asked" (in milliseconds since 1970), "waiting", "stopping" and "encoders".
   Json describe() const;
 
  private:
@@ -66,7 +66,7 @@ class Tasks {
   const std::function<TaskPlan(const Task&)> plan_;
   const std::filesystem::path file_, log_;
   std::atomic<bool> stopped_ = false, has_turn_ = false;
-  std::mutex between_mutex_;  // held between tasks; that can be long, so describe() does not wait
+  std::mutex between_mutex_;  // held by between_tasks(); separate, so describe() need not wait
   mutable std::mutex mutex_;  // guards all below
   mutable CommandLog said_{log_};
   Json state_;
