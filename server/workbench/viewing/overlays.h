@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// What the viewer draws over an image, in the pixels of its page. Pure except for reading files.
+// The fragments, outlines and masks that the viewer draws over an image, in its full-size pixels.
 #pragma once
 
 #include <cstddef>
@@ -12,17 +12,18 @@
 
 namespace frag::workbench {
 
-// {"tile", "angles", "all": at this angle, "used": the box that is cut, "tiles": [[[x, y]...]...]}:
-// the corners of the fragments at angle number `angle` that reach into `view`; null if there are
-// too many to draw. `box` is the one that a table gives to the image.
+// Returns how `image` would be cut at angle number `angle`: the "tile" edge, the "angles", the
+// count of "all" fragments, the "used" box, and as "tiles" the corners [x, y] of each fragment near
+// `view` (null if there are too many to draw). `box` is the crop that a table gives to the image.
 Json fragments_in(const ShownImage& image, const std::optional<Box>& box, const Settings& settings,
                   std::size_t angle, const Box& view);
 
-// {"regions": [{"class", "rings": [[[x, y]...]...]}...], "notes"}. Errors as show_outlines().
+// Reads the annotations in `file`, and returns {"regions": [{"class", "rings": [[[x,
+// y]...]...]}...], "notes"}. Errors as show_outlines().
 Json outlines_on(const ShownImage& image, const std::filesystem::path& file, const Recipe& recipe);
 
-// {"classes", "columns", "rows", "width", "height": that the cells cover, "cells": a class number
-// each, in base 64, "notes"}. Errors as MaskFile.
+// Returns the mask of `row` as a coarse grid: "columns", "rows", the "width" and "height" that it
+// covers, "cells" (a class number each, in base64), "classes" and "notes". Errors as MaskFile.
 Json mask_on(const ShownImage& image, const LabelledFile& row, const Recipe& recipe);
 
 }  // namespace frag::workbench

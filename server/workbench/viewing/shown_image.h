@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
-// A page of an image at any magnification. Of a slide, only the part that is asked for is read,
-// from the nearest level of its pyramid.
+// Renders one page of an image file at any zoom. For a slide, only the requested part is read, from
+// the nearest level of its pyramid.
 #pragma once
 
 #include <cstdint>
@@ -22,20 +22,20 @@
 namespace frag::workbench {
 
 struct ShownChannel {
-  std::string name;   // as in the table of objects
-  std::string label;  // for people
+  std::string name;   // the channel's name in the columns of objects.csv
+  std::string label;  // the name that the page shows
   Colour colour;
-  std::uint8_t number = 0;
-  std::uint16_t black = 0, white = UINT8_MAX;  // these levels, at the usual brightness
+  std::uint8_t number = 0;                     // the channel's index in the file
+  std::uint16_t black = 0, white = UINT8_MAX;  // the display range at a brightness of 1
 };
 
-// A factor for each channel, of which 0 hides it. Empty: 1 for those that the recipe takes.
+// A brightness factor per channel; 0 hides the channel. Empty: 1 for the recipe's channels.
 using Brightness = std::vector<double>;
 
-// Immutable; thread-safe. Images are RGB of 8 bits.
+// One page of an image file, rendered as RGB with 8 bits. Immutable and thread-safe.
 class ShownImage {
  public:
-  static constexpr std::int64_t kTile = 512;
+  static constexpr std::int64_t kTile = 512;  // the edge of a viewer's tile, in pixels
 
   // Errors as prepare_file() and ImageFile.
   ShownImage(const LabelledFile& entry, std::uint32_t page, const Recipe& recipe);
@@ -44,21 +44,21 @@ class ShownImage {
   const ImageFile& file() const { return file_; }
   std::uint32_t page() const { return page_; }
   const PageInfo& info() const { return info_; }
-  // Of more than 16, those that the recipe takes, or else the first.
+  // The channels to show. If the file has more than 16: those of the recipe, or else the first 16.
   const std::vector<ShownChannel>& channels() const { return channels_; }
-  // Whether it is neither grey nor RGB.
+  // Whether the image has separate channels, as in fluorescence, instead of being grey or RGB.
   bool has_dyes() const { return has_dyes_; }
 
-  // How often its size can be halved. Less than is needed to see all of it, if that would read a
-  // large slide that has no pyramid.
+  // Returns how often the viewer can zoom out by 2: until the page fits one tile, but less often
+  // for a large slide without a pyramid, which would have to be read whole.
   int most_halvings() const;
-  // Tile (column, row) of the page after that many halvings; smaller at its ends. Errc::not_found.
+  // Renders a tile of the page, halved `halvings` times; edge tiles are smaller. Errc::not_found.
   Image tile(int halvings, std::int64_t column, std::int64_t row,
              const Brightness& brightness) const;
-  // The box or the page, within `edge` pixels; of such a slide, only its middle.
+  // Renders `box` or the page within `edge` pixels; of a huge slide without pyramid, the middle.
   Image thumbnail(const std::optional<Box>& box, std::int64_t edge,
                   const Brightness& brightness) const;
-  // The part of the page that it shows.
+  // Returns the part of the page that thumbnail() shows for this `box`.
   Box box_of_thumbnail(const std::optional<Box>& box) const;
 
  private:
@@ -74,13 +74,13 @@ class ShownImage {
   std::uint32_t page_;
   PageInfo info_;
   ReadOptions options_;
-  PickedChannels taken_;  // by the recipe
+  PickedChannels taken_;  // the channels that the recipe picks
   bool has_dyes_ = false;
   std::vector<ShownChannel> channels_;
-  Image whole_;  // if the file cannot be read by region
+  Image whole_;  // the decoded page, if the file cannot be read by region
 };
 
-// The last few images, so that the tiles of one view decode it once. Thread-safe.
+// A cache of the last three images, so that the tiles of one view decode a file once. Thread-safe.
 class ShownImages {
  public:
   std::shared_ptr<const ShownImage> open(const LabelledFile& entry, std::uint32_t page,
