@@ -99,7 +99,7 @@ void describe(cli::Command& command, StudyOptions& options) {
               "pore; may be repeated")
       .value_name("MEASURE:CLASS")
       .one_value_each()
-      .default_text("all")
+      .default_text("the shares of the classes, or the count and size of objects")
       .for_page()
       .label("Measurements to report");
   command.option("--axis", options.axis, "Plot conditions that are numbers on a numerical axis")

@@ -37,39 +37,39 @@ constexpr auto kChannelMarks = std::to_array<ChannelMark>({
      kNoLetterBefore},
 });
 
-using TornField = std::vector<std::size_t>;  // its sources
+using Field = std::vector<std::uint32_t>;  // its sources
 
-// The fields whose files are in several groups. A quarter of the sources must be in fields, because
-// running numbers and words also match a mark now and then.
-std::vector<TornField> torn_fields(const SourceTable& sources, const ChannelMark& mark) {
+// The fields that `mark` makes within each class. A quarter of the sources must be in fields,
+// because running numbers and words also match a mark now and then.
+std::vector<Field> fields_by(const ChannelMark& mark, std::span<const std::string> names,
+                             std::span<const std::uint32_t> classes) {
   const RE2 pattern(std::string("(") + mark.after + ")" + mark.text);
-  std::map<std::pair<std::uint32_t, std::string>, TornField> fields;
-  for (std::size_t i = 0; i < sources.size(); ++i) {
-    std::string name(sources.name(i));
-    if (!RE2::PartialMatch(name, pattern)) continue;
+  std::map<std::pair<std::uint32_t, std::string>, Field> by_name;
+  for (std::uint32_t i = 0; i < names.size(); ++i) {
+    if (!RE2::PartialMatch(names[i], pattern)) continue;
+    std::string name = names[i];
     RE2::GlobalReplace(&name, pattern, "\\1\n");
-    fields[{sources[i].class_number, name}].push_back(i);
+    by_name[{classes[i], name}].push_back(i);
   }
   constexpr std::size_t kMostFilesOfField = 64;
-  std::vector<TornField> torn;
+  std::vector<Field> fields;
   std::size_t members = 0;
-  for (const auto& entry : fields) {
-    const TornField& field = entry.second;
-    if (field.size() < 2 || field.size() > kMostFilesOfField) continue;
-    members += field.size();
-    const auto apart = [&](std::size_t i) { return sources.group(i) != sources.group(field[0]); };
-    if (std::any_of(field.begin(), field.end(), apart)) torn.push_back(field);
+  for (const auto& [name, field] : by_name) {
+    std::set<std::string_view> files;  // the pages of a file may have one name
+    for (const std::uint32_t i : field) files.insert(names[i]);
+    if (files.size() < 2 || files.size() > kMostFilesOfField) continue;
+    members += fields.emplace_back(field).size();
   }
-  if (4 * members < sources.size()) torn.clear();
-  return torn;
+  if (4 * members < names.size()) fields.clear();
+  return fields;
 }
 
 // The number of groups that `expression` makes of the fields; 0 if it divides one.
 std::size_t groups_of_fields(const std::string& expression, const SourceTable& sources,
-                             const std::vector<TornField>& fields) {
+                             const std::vector<Field>& fields) {
   const GroupRule rule("(?s)" + expression);  // a name may have a line end
   std::set<std::string> groups;
-  for (const TornField& field : fields) {
+  for (const Field& field : fields) {
     const std::string group = rule.group_of(std::string(sources.name(field[0])));
     for (const std::size_t i : field) {
       if (rule.group_of(std::string(sources.name(i))) != group) return 0;
@@ -82,7 +82,7 @@ std::size_t groups_of_fields(const std::string& expression, const SourceTable& s
 // Captures the text before the mark or that after it, whichever tells more fields apart. Both
 // expressions match every name.
 std::string advice_on_fields(const std::string& mark, const SourceTable& sources,
-                             const std::vector<TornField>& fields) {
+                             const std::vector<Field>& fields) {
   const std::string before = "^(.+?)(?:" + mark + "|$)";
   const std::string after = "^(?:.*" + mark + ")?(.+)";
   const std::size_t by_start = groups_of_fields(before, sources, fields);
@@ -113,9 +113,35 @@ std::vector<std::string> marks_of_channels(const std::string& image,
   return {};
 }
 
-std::string note_on_channel_files(const SourceTable& sources) {
+std::vector<SourcePair> pairs_of_channel_files(std::span<const std::string> names,
+                                               std::span<const std::uint32_t> classes) {
+  std::vector<SourcePair> pairs;
   for (const ChannelMark& mark : kChannelMarks) {
-    const std::vector<TornField> fields = torn_fields(sources, mark);
+    const std::vector<Field> fields = fields_by(mark, names, classes);
+    // If a class had only one field, its mark would more likely be a running number.
+    std::map<std::uint32_t, int> of_class;
+    for (const Field& field : fields) ++of_class[classes[field[0]]];
+    for (const Field& field : fields) {
+      for (std::size_t k = 1; k < field.size() && of_class[classes[field[0]]] > 1; ++k)
+        pairs.emplace_back(field[0], field[k]);
+    }
+  }
+  return pairs;
+}
+
+std::string note_on_channel_files(const SourceTable& sources) {
+  std::vector<std::string> names;
+  std::vector<std::uint32_t> classes;
+  for (std::size_t i = 0; i < sources.size(); ++i) {
+    names.emplace_back(sources.name(i));
+    classes.push_back(sources[i].class_number);
+  }
+  for (const ChannelMark& mark : kChannelMarks) {
+    std::vector<Field> fields = fields_by(mark, names, classes);
+    std::erase_if(fields, [&](const Field& field) {
+      return std::ranges::all_of(
+          field, [&](std::uint32_t i) { return sources.group(i) == sources.group(field[0]); });
+    });
     if (fields.empty()) continue;
     return "files such as " + std::string(sources.name(fields[0][0])) + " and " +
            std::string(sources.name(fields[0][1])) +
