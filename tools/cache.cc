@@ -18,7 +18,7 @@ struct CacheArguments {
 };
 
 void show_cache(const CacheArguments& arguments) {
-  const std::filesystem::path root = usual_features_folder();
+  const std::filesystem::path root = default_features_folder();
   const std::uint64_t limit = feature_cache_limit();
   const std::uint64_t removed =
       arguments.clear ? trim_features(root, 0, std::chrono::system_clock::time_point::max()) : 0;

@@ -86,7 +86,7 @@ class Sweeper {
       attempt("the private folders", [] { remove_abandoned_folders(Removal::certain); });
     std::vector<ImagePlace> places = clearing_.given;
     places.push_back({PlaceKind::sources, usual_cache_folder()});
-    places.push_back({PlaceKind::features, usual_features_folder()});
+    places.push_back({PlaceKind::features, default_features_folder()});
     for (const KindOfPlace& kind : kKindsOfPlaces) {
       if (is_reader_ && kind.reach != Reach::cache) continue;
       if (kind.kind == PlaceKind::dataset && !clearing_.dataset.empty())

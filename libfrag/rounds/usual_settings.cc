@@ -11,7 +11,7 @@
 namespace frag::rounds {
 namespace {
 
-constexpr double kUsualOutlierFactor = 2;
+constexpr double kDefaultOutlierFactor = 2;
 constexpr double kServerMomentum = 0.7;
 constexpr double kSentShare = 0.025;     // a job of 40 rounds learns more than with a warm-up
 constexpr double kAveragedShare = 0.25;  // of 18 to 40 rounds, a tenth to a third helps
@@ -114,7 +114,7 @@ void set_new_defaults(JobSpec& job, const Json& given) {
     }
   }
   if (!given.contains("norm_factor")) job.norm_factor = kUsualNormFactor;
-  if (!given.contains("outlier_factor")) job.outlier_factor = kUsualOutlierFactor;
+  if (!given.contains("outlier_factor")) job.outlier_factor = kDefaultOutlierFactor;
   if (!given.contains("quorum")) set_usual_quorum(job);
   const Json rule = given.value("rule", Json::object());
   for (const auto& [key, value] :

@@ -198,7 +198,7 @@ bool Board::advance() {
   const Sum& sum = record_->sums.back();
   const Terms& terms = record_->job.terms;
   if (!has_quorum(sum, terms)) {
-    if (!is_hopeless(sum, terms) && now() < began_ + terms.deadline_s) return false;
+    if (!cannot_reach_quorum(sum, terms) && now() < began_ + terms.deadline_s) return false;
     refuse(sum.id, lack_of_quorum(sum, terms));
     return true;
   }

@@ -108,7 +108,7 @@ bool has_quorum(const Sum& sum, const Terms& terms) {
 }
 
 // In the first stage, a site can still repair what it has declined for.
-bool is_hopeless(const Sum& sum, const Terms& terms) {
+bool cannot_reach_quorum(const Sum& sum, const Terms& terms) {
   std::vector<std::string> coming = missing_sites(sum, terms);
   std::erase_if(coming, [&](const std::string& site) { return sum.declined.contains(site); });
   return sum.stage != first_stage(terms) &&

@@ -51,7 +51,7 @@ std::vector<std::string> missing_sites(const Sum& sum, const Terms& terms);
 bool has_quorum(const Sum& sum, const Terms& terms);
 // Whether so many sites have declined that the stage cannot reach its quorum. Never true in the
 // first stage, in which a site may still repair its problem and answer.
-bool is_hopeless(const Sum& sum, const Terms& terms);
+bool cannot_reach_quorum(const Sum& sum, const Terms& terms);
 // Returns a message on why the current stage has no quorum, naming the silent and declining sites.
 std::string lack_of_quorum(const Sum& sum, const Terms& terms);
 Stage next_stage(const Sum& sum, const Terms& terms);

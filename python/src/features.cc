@@ -16,7 +16,7 @@ class KeptFeatures {
  public:
   KeptFeatures(const Dataset& dataset, const std::string& encoder, const std::string& folder)
       : dataset_(DatasetAccess::impl_of(dataset)),
-        folder_(EncoderFolder::open(folder.empty() ? usual_features_folder().string() : folder,
+        folder_(EncoderFolder::open(folder.empty() ? default_features_folder().string() : folder,
                                     encoder)) {}
 
   std::string description() const { return folder_.description().dump(); }

@@ -13,11 +13,12 @@ std::string PublicAddress::text() const {
 }
 
 PublicAddress parse_public_address(const std::string& text) {
-  constexpr int kUsualPort = 8443;
+  constexpr int kDefaultPort = 8443;
   constexpr const char* kOfNames =
       "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-";
   const std::size_t colon = text.ends_with(']') ? std::string::npos : text.rfind(':');
-  const auto port = colon == std::string::npos ? kUsualPort : parse_integer(text.substr(colon + 1));
+  const auto port =
+      colon == std::string::npos ? kDefaultPort : parse_integer(text.substr(colon + 1));
   std::string host = text.substr(0, colon);
   const bool in_brackets = host.starts_with('[') && host.ends_with(']');
   if (in_brackets) host = host.substr(1, host.size() - 2);

@@ -62,7 +62,7 @@ void Front::show(const Certificate& certificate) {
   nginx_.emplace(folder_, address_, InnerPorts{.server = port_, .is_for_people = true});
 }
 
-void Front::look_after() {
+void Front::retry_withdrawals() {
   nginx_->require_running();
   Certificate now;
   try {

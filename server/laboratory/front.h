@@ -20,7 +20,7 @@ class Front {
 
   // Restarts nginx if the operator has renewed the certificate, or if the self-signed one has
   // expired. Errors as TlsFront::require_running().
-  void look_after();
+  void retry_withdrawals();
   const CertificateFacts& facts() const { return facts_; }
 
  private:

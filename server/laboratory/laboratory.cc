@@ -74,14 +74,14 @@ Json offered_folders(const std::vector<fs::path>& offers) {
 
 Laboratory::Laboratory(const LaboratoryOptions& options, ActionLog& log)
     : options_(options),
-      premises_{options, log, GridJobs(options)},
+      services_{options, log, GridJobs(options)},
       operator_token_(random_hex(24)),
       own_page_(page_with_leaflet("laboratory.html")),
       page_of_projects_(page_with_leaflet("index.html")),
       authorizer_("", options.state / kPeopleFile, read_file(options.state / "key")) {
   router_.add("GET", "/healthz", [this](Request&) { return vitals_.health(); });
   router_.add("GET", "/metrics", [this](Request&) { return vitals_.metrics(); });
-  add_operator_routes(router_, operator_token_, premises_, projects_, queue_);
+  add_operator_routes(router_, operator_token_, services_, projects_, queue_);
   router_.add("POST", "/v1/session", [this](Request& request) { return open_session(request); });
   router_.add("DELETE", "/v1/session", [](Request&) { return with_cookie("; Max-Age=0"); });
   router_.add("GET", "/v1/laboratory",
@@ -212,7 +212,7 @@ Response Laboratory::pass_to_project(const Visit& visit) {
 
   const Json answer = parse_json(http::body_of(response), "the project's answer");
   const auto note = [&](const char* action, const char* key, const Json& value) {
-    premises_.log.note(visit.person, action, {{"project", visit.project->id()}, {key, value}});
+    services_.log.note(visit.person, action, {{"project", visit.project->id()}, {key, value}});
   };
   const Json kind = answer.value("task", Json()).is_object() ? answer["task"]["kind"] : Json();
   if (posts("/v1/task")) note("start task", "kind", kind);
@@ -228,11 +228,11 @@ Json Laboratory::withdraw(const Visit& visit) {
   project.refresh();
   Traces traces = traces_from_json(project.ask("/inner/traces", json_in(visit.request)));
   traces.add(traces_from_json(project.ask("/inner/copies", to_json(traces)).at("traces")));
-  const Json entry = premises_.log.add(visit.person, "withdraw",
+  const Json entry = services_.log.add(visit.person, "withdraw",
                                        {{"project", project.id()}, {"traces", to_json(traces)}});
   Json outcome = project.outcome_of(entry["id"]);
   outcome["backups"] = Json::array();
-  for (const Json& backup : premises_.log.entries("back up"))
+  for (const Json& backup : services_.log.entries("back up"))
     outcome["backups"].push_back(backup["time"]);
   return outcome;
 }
@@ -248,7 +248,7 @@ Json Laboratory::sharing(const Visit& visit) {
           {"used", project.used()},
           {"quota", project.quota()},
           {"offers", !options_.offers.empty()},
-          {"grid", premises_.grid.address()},
+          {"grid", services_.grid.address()},
           {"grid_agreed_by", project.uses_grid() ? record.grid_agreed_by : ""}};
 }
 
@@ -257,7 +257,7 @@ void Laboratory::change_sharing(const Visit& visit) {
   const std::vector<std::string> known = people_of(options_.state);
   const bool has_grid = asked.contains("grid"),
              agrees = json_get_or(asked, "grid", false, "sharing");
-  if (agrees && premises_.grid.address().empty())
+  if (agrees && services_.grid.address().empty())
     throw HttpError(409, "this server is not connected to other computers for training");
   if (has_grid && !agrees) visit.project->leave_grid();
   visit.project->change([&](ProjectRecord& record) {
@@ -279,11 +279,11 @@ void Laboratory::change_sharing(const Visit& visit) {
                                       {"remove", "change members"},
                                       {"grid", "change grid"}}) {
       if (!asked.contains(key)) continue;
-      premises_.log.add(visit.person, action,
+      services_.log.add(visit.person, action,
                         {{"project", visit.project->id()}, {key, asked[key]}});
     }
     if (!agrees) return;
-    record.grid = premises_.grid.address();
+    record.grid = services_.grid.address();
     record.grid_agreed_by = visit.person;
   });
 }
@@ -298,7 +298,7 @@ Json Laboratory::add_offered(const Visit& visit) const {
     throw HttpError(404, "the operator offers no folder " + in_quotes(printable(name)));
   const fs::path folder = fs::canonical(offer->parent_path() / name);
   visit.project->change([&](ProjectRecord& record) { record.folders.insert(folder); });
-  premises_.log.note(visit.person, "add folder", {{"project", visit.project->id()}});
+  services_.log.note(visit.person, "add folder", {{"project", visit.project->id()}});
   visit.project->refresh();
   return visit.project->ask("/inner/links", {{"folder", folder}});
 }

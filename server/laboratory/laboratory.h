@@ -55,15 +55,15 @@ class Laboratory {
   Json add_offered(const Visit& visit) const;
 
   const LaboratoryOptions& options_;
-  const Premises premises_;
+  const SharedServices services_;
   const std::string operator_token_;
   const http::Page own_page_, page_of_projects_;
   std::atomic<int> free_threads_ = kThreads;
   Authorizer authorizer_;
   Encoders encoders_{options_};
-  Projects projects_{premises_};
-  Queue queue_{premises_, projects_, encoders_};
-  Vitals vitals_{premises_, projects_, queue_, encoders_};
+  Projects projects_{services_};
+  Queue queue_{services_, projects_, encoders_};
+  Vitals vitals_{services_, projects_, queue_, encoders_};
   http::Router router_;
 };
 

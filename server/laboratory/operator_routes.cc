@@ -31,11 +31,12 @@ void ask_each(const std::vector<Projects::Shared>& all, Json& answers,
 
 // Names find the files. Their contents then also find copies, in every project. The log gets it
 // even if none is found, because a backup may have a project that was deleted.
-Json withdraw_everywhere(const Json& asked, const Premises& premises, const Projects& projects) {
+Json withdraw_everywhere(const Json& asked, const SharedServices& services,
+                         const Projects& projects) {
   const std::vector<Projects::Shared> all = projects.all();
   Json answer{{"withdrawal", nullptr},
               {"projects", Json::object()},
-              {"backups", premises.log.entries("back up")}};
+              {"backups", services.log.entries("back up")}};
   Traces traces;
   traces.at = std::time(nullptr);
   const auto gather = [&](HostedProject& project, const char* path, const Json& body) {
@@ -55,7 +56,7 @@ Json withdraw_everywhere(const Json& asked, const Premises& premises, const Proj
   });
   if (asked.at("dry_run") == true) return answer;
   answer["withdrawal"] =
-      premises.log.add(kByOperator, "withdraw", {{"traces", to_json(traces)}})["id"];
+      services.log.add(kByOperator, "withdraw", {{"traces", to_json(traces)}})["id"];
   const std::string id = answer["withdrawal"];
   ask_each(all, answer["projects"], [&](HostedProject& project) {
     return Json{{"deleted", project.outcome_of(id)}};
@@ -65,8 +66,8 @@ Json withdraw_everywhere(const Json& asked, const Premises& premises, const Proj
 
 }  // namespace
 
-void add_operator_routes(http::Router& router, const std::string& token, const Premises& premises,
-                         Projects& projects, Queue& queue) {
+void add_operator_routes(http::Router& router, const std::string& token,
+                         const SharedServices& services, Projects& projects, Queue& queue) {
   const auto add = [&](const std::string& name, const std::function<Json(const Json&)>& answer) {
     router.add("POST", "/operator/" + name,
                [answer, digest = sha256_hex(token)](http::Request& request) {
@@ -85,7 +86,7 @@ void add_operator_routes(http::Router& router, const std::string& token, const P
     return Json{{"left_on", projects.remove(project_named_in(asked, projects), kByOperator)}};
   });
   add("withdraw",
-      [&](const Json& asked) { return withdraw_everywhere(asked, premises, projects); });
+      [&](const Json& asked) { return withdraw_everywhere(asked, services, projects); });
 }
 
 }  // namespace frag::workbench

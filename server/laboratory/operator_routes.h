@@ -12,8 +12,8 @@
 namespace frag::workbench {
 
 // Adds POST /operator/tasks, /stop, /delete and /withdraw, which require the bearer `token`.
-// `premises`, `projects` and `queue` must outlive `router`.
-void add_operator_routes(http::Router& router, const std::string& token, const Premises& premises,
-                         Projects& projects, Queue& queue);
+// `services`, `projects` and `queue` must outlive `router`.
+void add_operator_routes(http::Router& router, const std::string& token,
+                         const SharedServices& services, Projects& projects, Queue& queue);
 
 }  // namespace frag::workbench

@@ -33,9 +33,9 @@ namespace {
 namespace fs = std::filesystem;
 
 std::string url_of(const PublicAddress& address) {
-  constexpr int kUsualPort = 443;
+  constexpr int kDefaultPort = 443;
   const std::string text = address.text();
-  return "https://" + (address.port == kUsualPort ? text.substr(0, text.rfind(':')) : text) + "/";
+  return "https://" + (address.port == kDefaultPort ? text.substr(0, text.rfind(':')) : text) + "/";
 }
 
 void require_safe_place(const LaboratoryOptions& options) {
@@ -101,7 +101,7 @@ void prepare_state(const LaboratoryOptions& options, const PublicAddress& addres
 void prepare_records(LaboratoryOptions& options) {
   if (options.records.empty()) {
     std::error_code read_only;
-    fs::create_directories(options.records = usual_records(options.state), read_only);
+    fs::create_directories(options.records = default_log_folder(options.state), read_only);
     if (read_only) options.records = options.state / "records";
   }
   make_folders(options.records);
@@ -205,7 +205,7 @@ void serve_laboratory(LaboratoryOptions options) {
   constexpr int kSecondsBetweenLooks = 30;
   for (int second = 1; !wait_for_stop(std::chrono::seconds(1)); ++second) {
     if (front) {
-      front->look_after();
+      front->retry_withdrawals();
       laboratory.vitals().set_certificate(front->facts());
     }
     if (second % kSecondsBetweenLooks == 0) reminders.tell_of(laboratory.vitals());

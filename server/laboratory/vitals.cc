@@ -31,7 +31,7 @@ Json Vitals::warnings() const {
     const std::string problem = certificate_ ? certificate_->problem(std::time(nullptr)) : "";
     if (!problem.empty()) warnings["certificate"] = problem;
   }
-  const std::vector<std::filesystem::path>& offers = premises_.options.offers;
+  const std::vector<std::filesystem::path>& offers = services_.options.offers;
   const auto here = std::ranges::count_if(answering(offers, kGlance), std::not_fn(is_away));
   if (const auto away = std::ssize(offers) - here; away > 0) {
     warnings["folders"] = "offered folders are away, empty or silent (" + std::to_string(away) +
@@ -57,7 +57,7 @@ http::Response Vitals::metrics() const {
     out.add("frag_laboratory_" + name, help, value);
   };
   using Samples = std::vector<http::MetricsText::Sample>;
-  const LaboratoryOptions& options = premises_.options;
+  const LaboratoryOptions& options = services_.options;
   add("build_info", "Version of frag.", Samples{{{{"version", FRAG_VERSION}}, 1}});
   add("trouble", "1 while /healthz fails.", trouble().empty() ? 0 : 1);
   add("warnings", "Warnings of /healthz.", warnings().size());
@@ -69,7 +69,7 @@ http::Response Vitals::metrics() const {
   add("tasks", "Tasks, by state.",
       Samples{{{{"state", "running"}}, std::ssize(tasks) - waiting},
               {{{"state", "waiting"}}, waiting}});
-  add("withdrawals_total", "Withdrawals in the log.", premises_.log.withdrawal_count());
+  add("withdrawals_total", "Withdrawals in the log.", services_.log.withdrawal_count());
   add("used_bytes", "Bytes of all projects.", projects_.used());
   add("free_bytes", "Free bytes on the disk of the state folder.",
       std::filesystem::space(options.state).available);

@@ -16,9 +16,9 @@ namespace frag::workbench {
 class Vitals {
  public:
   // The arguments must outlive this object.
-  Vitals(const Premises& premises, const Projects& projects, const Queue& queue,
+  Vitals(const SharedServices& services, const Projects& projects, const Queue& queue,
          const Encoders& encoders)
-      : premises_(premises), projects_(projects), queue_(queue), encoders_(encoders) {}
+      : services_(services), projects_(projects), queue_(queue), encoders_(encoders) {}
 
   // Records the certificate that nginx serves, for warnings and metrics about its expiry.
   void set_certificate(const CertificateFacts& facts);
@@ -32,7 +32,7 @@ class Vitals {
   http::Response metrics() const;
 
  private:
-  const Premises& premises_;
+  const SharedServices& services_;
   const Projects& projects_;
   const Queue& queue_;
   const Encoders& encoders_;

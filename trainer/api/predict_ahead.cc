@@ -24,8 +24,8 @@ struct MissingPart {
   double share() const { return 1 / static_cast<double>(parts->size()); }
 };
 
-void add_missing(KeptWork& kept, const Picture& picture, const std::shared_ptr<ImageParts>& parts,
-                 std::vector<MissingPart>& missing,
+void add_missing(ResumeCache& kept, const Picture& picture,
+                 const std::shared_ptr<ImageParts>& parts, std::vector<MissingPart>& missing,
                  const std::function<bool(std::size_t)>& is_own) {
   if (kept.has_outcome(picture.file_key, picture.name)) return;
   for (std::size_t part = 0; part < parts->size(); ++part) {
@@ -36,7 +36,7 @@ void add_missing(KeptWork& kept, const Picture& picture, const std::shared_ptr<I
 }
 
 // A grid would else compute the parts that these make needless.
-void take_deciding_parts(KeptWork& kept, const Picture& picture, ImageParts& parts) {
+void take_deciding_parts(ResumeCache& kept, const Picture& picture, ImageParts& parts) {
   if (kept.has_outcome(picture.file_key, picture.name)) return;
   for (std::size_t part = 0; part < parts.size() && parts.decides(part); ++part) {
     const std::string key = kept.key_of(picture, parts.name_of(part));
@@ -50,7 +50,7 @@ void take_deciding_parts(KeptWork& kept, const Picture& picture, ImageParts& par
 
 // The loop that follows meets the same damage, and names the image.
 void ComputingAhead::compute_on_grid() {
-  KeptWork& kept = run_.kept_.value();
+  ResumeCache& kept = run_.kept_.value();
   const Computing how = run_.computing();
   GridParcels::Task task{
       kept.key(), how.precision, how.options, {kept.results().original_of_copies()}};
@@ -126,7 +126,7 @@ void ComputingAhead::compute_on_grid() {
 // parts of all other files are dealt out in turn.
 void ComputingAhead::compute_share() {
   constexpr std::uint64_t kSmallFile = 32 << 20, kFilesOfShare = 4;
-  KeptWork& kept = run_.kept_.value();
+  ResumeCache& kept = run_.kept_.value();
   const PackPart share = parse_part(run_.options_.part);
   const auto is_own = [&](std::size_t turn) { return turn % share.count + 1 == share.number; };
   std::vector<std::atomic<bool>> is_whole(reader_.files());

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Spreads the parts of a prediction over machines: the workers of a grid, or commands that each
-// compute one share (--part). Both only fill the run's KeptWork, from which the results are joined.
+// compute one share (--part). Both only fill the run's ResumeCache, from which the results are
+// joined.
 #pragma once
 
 #include "trainer/prediction/predict_run.h"

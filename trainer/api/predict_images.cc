@@ -206,7 +206,7 @@ void ImagePrediction::check_options() const {
 }
 
 std::int64_t ImagePrediction::tile_for(const Picture& picture) const {
-  return options().tile.value_or(usual_tile(card(), picture));
+  return options().tile.value_or(default_tile(card(), picture));
 }
 
 std::string ImagePrediction::begin() {

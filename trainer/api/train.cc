@@ -12,7 +12,7 @@
 #include "trainer/api/public_verdict.h"
 #include "trainer/auto/automatic.h"
 #include "trainer/auto/prepare/model_folder.h"
-#include "trainer/prediction/kept_work.h"
+#include "trainer/prediction/resume_cache.h"
 
 namespace frag::trainer {
 namespace {

@@ -52,10 +52,10 @@ void tell_time(const AutoRequest& request, const Workload& work, const Recipe& r
                         !recipe.labels.within_sources();
   double needed = seconds_to_prepare(work);
   if (is_known) {
-    const ViewBudget budget = plan_views(work, usual_encoder_costs(), seconds);
+    const ViewBudget budget = plan_views(work, default_encoder_costs(), seconds);
     needed = budget.seconds;
     expect_preparation(work);
-    expect_views(work, usual_encoder_costs(), budget, work.images.size());
+    expect_views(work, default_encoder_costs(), budget, work.images.size());
   }
   if (const auto choice = explain_overtime(work, needed, seconds, is_known)) tell_choice(*choice);
 }

@@ -47,7 +47,7 @@ struct SiteOrder {
   std::vector<std::int64_t> counts{};  // images per class at all sites, for an exchange's test
 };
 
-// The question that asks the sites for `order`. Its `files` are empty; Asker::ask() adds them.
+// The question that asks the sites for `order`. Its `files` are empty; LeadClient::ask() adds them.
 sums::Question question_of(const SiteOrder& order, const SiteTask& task);
 // The step that `question` asks for. Errc::bad_input if it does not belong to `task`.
 SiteOrder order_of(const sums::Question& question, const SiteTask& task);

@@ -123,8 +123,8 @@ std::int64_t GridFeatures::input_of(const Json& entry) const {
   return is_of_fragments(entry) ? network_.card().input : entry[2].get<std::int64_t>();
 }
 
-std::vector<FeaturePlace> GridFeatures::places_of(const Json& entry) {
-  std::vector<FeaturePlace> places;
+std::vector<FeatureKey> GridFeatures::places_of(const Json& entry) {
+  std::vector<FeatureKey> places;
   if (is_of_fragments(entry)) {
     for (const FragmentId id : fragments_in(entry, data_.catalog()))
       places.push_back(place_of_(data_.original_fragment(id)));
@@ -144,7 +144,7 @@ void GridFeatures::compute(std::size_t count, const std::function<Json(std::size
   std::size_t rows = 0, bytes = 0;
   for (std::size_t i = 0; i < count; ++i) {
     Json json = entry_at(i);
-    const std::vector<FeaturePlace> places = places_of(json);
+    const std::vector<FeatureKey> places = places_of(json);
     if (std::ranges::all_of(places, std::bind_front(&FeatureKeeper::has, &keeper_))) continue;
     const std::int64_t input = input_of(json);
     const auto [known, is_new] = seconds_.try_emplace(input);
@@ -210,9 +210,9 @@ void GridFeatures::compute_here(const Json& entries) {
   });
 }
 
-std::vector<FeaturePlace> GridFeatures::places_in(const ComputedPart& part,
-                                                  std::span<const float> rows) {
-  std::vector<FeaturePlace> places;
+std::vector<FeatureKey> GridFeatures::places_in(const ComputedPart& part,
+                                                std::span<const float> rows) {
+  std::vector<FeatureKey> places;
   for (const Json& entry : json_get<std::vector<Json>>(part.head, "entries", "its result"))
     std::ranges::move(places_of(entry), std::back_inserter(places));
   if (places.empty() ||

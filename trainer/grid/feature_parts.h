@@ -27,12 +27,12 @@ class GridFeatures {
 
  private:
   std::int64_t input_of(const Json& entry) const;
-  std::vector<FeaturePlace> places_of(const Json& entry);
+  std::vector<FeatureKey> places_of(const Json& entry);
   void compute(std::size_t count, const std::function<Json(std::size_t)>& entry_at);
   bool is_kept(const Json& entry);
   void share(std::vector<WorkPiece> pieces, std::size_t rows);
   void compute_here(const Json& entries);
-  std::vector<FeaturePlace> places_in(const ComputedPart& part, std::span<const float> rows);
+  std::vector<FeatureKey> places_in(const ComputedPart& part, std::span<const float> rows);
   std::vector<float> own_row(const Json& entry, std::size_t row);
   std::string check(const ComputedPart& part);
   void keep(const ComputedPart& part);

@@ -55,7 +55,7 @@ void GridData::make_copy(const DatasetFolder& dataset, const std::vector<CopiedS
   const bool lasts = !folder.empty();
   if (lasts) announce({folder});
   if (!lasts) folder = private_.emplace().path() / kFolderOfCopy;
-  write_nameless_copy(dataset, sources, fragments, folder, options);
+  write_anonymous_copy(dataset, sources, fragments, folder, options);
   copy_ = std::make_unique<DatasetFolder>(folder);
   for (std::uint32_t i = 0; i < sources.size(); ++i) {
     sources_[sources[i].source] = i;

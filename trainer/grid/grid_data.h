@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "libfrag/dataset/withdrawal_marks.h"
+#include "libfrag/fetch/copies/anonymous_copy.h"
 #include "libfrag/fetch/copies/known_copies.h"
-#include "libfrag/fetch/copies/nameless_copy.h"
 #include "libfrag/fetch/private_folder.h"
 
 namespace frag::trainer {
@@ -20,7 +20,7 @@ namespace frag::trainer {
 class GridData {
  public:
   // Copies `sources` without their names into `folder`; if that is empty, into a temporary one.
-  // `dataset` must outlive this object. Errors as write_nameless_copy().
+  // `dataset` must outlive this object. Errors as write_anonymous_copy().
   GridData(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
            const CopiedFragments& fragments, const std::filesystem::path& folder = {},
            const CopyOptions& options = {});

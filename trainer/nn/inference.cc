@@ -74,13 +74,14 @@ Precision Network::pack(std::optional<Precision> precision) {
   if (precision == Precision::int8 && !lacking.empty())
     tell_status("int8 needs " + lacking + "; using 32 bits");
   const bool packs = impl_->device.is_cpu() && card().model != kTorchScript;
-  const bool may_mix = packs && kernels::bfloat16_support() != kernels::Bfloat16::absent;
-  if (wanted == Precision::mixed && !may_mix)
+  const bool allows_mixed_precision =
+      packs && kernels::bfloat16_support() != kernels::Bfloat16::absent;
+  if (wanted == Precision::mixed && !allows_mixed_precision)
     tell_status(impl_->device.is_cpu()
                     ? "bfloat16 needs AVX-512 and a built-in model on the processor; using 32 bits"
                     : "on a GPU, only training can use bfloat16; using 32 bits");
   if (!packs) return Precision::full;
-  const bool possible = wanted == Precision::int8 ? lacking.empty() : may_mix;
+  const bool possible = wanted == Precision::int8 ? lacking.empty() : allows_mixed_precision;
   const Precision chosen = possible ? precision_for(wanted, card().model) : Precision::full;
   require_finite(*impl_->model);
   models::pack_layers(*impl_->model, chosen == Precision::mixed ? at::kBFloat16 : at::kFloat);

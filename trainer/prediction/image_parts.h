@@ -30,7 +30,7 @@ class ImageParts {
   ImageParts& operator=(const ImageParts&) = delete;
 
   virtual std::size_t size() const = 0;
-  // Returns the name under which the part's result is stored in KeptWork.
+  // Returns the name under which the part's result is stored in ResumeCache.
   virtual std::string name_of(std::size_t part) const { return std::to_string(part); }
   // Estimates the seconds that one core needs for the part, if no even region is skipped.
   virtual double seconds_of(std::size_t part) const = 0;

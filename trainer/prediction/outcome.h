@@ -22,7 +22,7 @@ struct ImageOutcome {
   ComputedPart more{};  // further blobs, which the kind of model sums over the images
 };
 
-// Serialises an outcome for KeptWork, without its prediction's maps in memory.
+// Serialises an outcome for ResumeCache, without its prediction's maps in memory.
 std::string write_outcome(const ImageOutcome& outcome);
 // Parses write_outcome(); of `files`, only the stem. Absent if an output is gone or has changed.
 std::optional<ImageOutcome> read_outcome(std::string bytes);

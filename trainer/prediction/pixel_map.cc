@@ -41,7 +41,7 @@ std::vector<PaletteEntry> palette_of(const ModelCard& card, const LabelRule& lab
   return entries;
 }
 
-void forget_tiles(ModelCard& card) {
+void reset_tiling(ModelCard& card) {
   card.recipe = with_tiles_for_pixels(card.recipe.value());
   card.fragment = card.recipe->tile = kPatchTile;
 }

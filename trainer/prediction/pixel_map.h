@@ -36,6 +36,6 @@ bool has_values_of_masks(const ModelCard& card, const LabelRule& labels);
 std::vector<PaletteEntry> palette_of(const ModelCard& card, const LabelRule& labels);
 
 // Resets the tiling in a card of pixels: a dataset's small tiles cost a slide time and memory.
-void forget_tiles(ModelCard& card);
+void reset_tiling(ModelCard& card);
 
 }  // namespace frag::trainer

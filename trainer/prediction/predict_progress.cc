@@ -8,7 +8,7 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/time_left.h"
 #include "trainer/data/compute_threads.h"
-#include "trainer/prediction/kept_work.h"
+#include "trainer/prediction/resume_cache.h"
 
 namespace frag::trainer {
 

@@ -71,7 +71,7 @@ PredictRun::PredictRun(const ModelCard& card, const PredictInput& input,
   };
   refuse_if(!task_of(card.target).has_maps &&
                 (!options.separate.empty() || !options.objects_table.empty() ||
-                 options.ring != kUsualRing || options.least_area != 0),
+                 options.ring != kDefaultRing || options.least_area != 0),
             "only a model of pixels or objects finds objects; leave out <objects>, <separate>, "
             "<least_area> and <ring>"_spelled);
   const bool has_grid = !options.invitation.empty(), has_part = !options.part.empty();
@@ -315,7 +315,7 @@ void PredictRun::finish_for_study() {
                             {"tile", options_.tile.value_or(-1)},
                             {"region", has_regions_}});
   for (const auto& [key, value] : options_.reading) measured_.options[key] = value;
-  if (options_.ring != kUsualRing) measured_.options["ring"] = options_.ring;
+  if (options_.ring != kDefaultRing) measured_.options["ring"] = options_.ring;
   measured_.separated = separated();
   measured_.methods = input_.methods;
   measured_.shrink = shrink();

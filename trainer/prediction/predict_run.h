@@ -90,7 +90,7 @@ class PredictRun {
   // Called after the last image. Returns the subclass's further keys of the JSON output.
   virtual Json finish() = 0;
 
-  // Computes parts on a grid, or one share of them, into the KeptWork for the loop that follows.
+  // Computes parts on a grid, or one share of them, into the ResumeCache for the loop that follows.
   // Models delegate this to ComputingAhead; given masks have no parts.
   virtual void compute_ahead(const PredictReader& /*reader*/) {}
   friend class ComputingAhead;
@@ -118,7 +118,7 @@ class PredictRun {
   const PredictOptions& options_;
   const WayOfPredicting way_;
   RemarkList remarks_;
-  std::optional<KeptWork> kept_;
+  std::optional<ResumeCache> kept_;
   std::optional<TableOutput> table_;  // gets its lines at the end, if a partial one has them before
   std::string lines_;
   std::optional<FileWriter> partial_table_;

@@ -131,7 +131,7 @@ class FigureDrawing {
   };
 
   bool has_one_name() const {
-    return study_.model().separated && study_.class_to_name(study_.measures.back()).empty();
+    return study_.model().separated && study_.class_name_if_needed(study_.measures.back()).empty();
   }
   std::string name_of_class(std::size_t c) const {
     return has_one_name() ? study_.names.objects() : study_.model().classes[c];

@@ -193,7 +193,7 @@ using IsMeant = std::function<bool(const StudyMeasure&)>;
 std::string list_of_measures(const Study& study, const IsMeant& is_meant) {
   std::map<std::string, std::vector<std::string>> by_class;
   for (const StudyMeasure& one : study.measures) {
-    if (is_meant(one)) by_class[study.class_to_name(one)].push_back(one.words);
+    if (is_meant(one)) by_class[study.class_name_if_needed(one)].push_back(one.words);
   }
   std::vector<std::string> parts;
   parts.reserve(by_class.size());

@@ -246,7 +246,7 @@ class StudyMethods {
           return one.starts_with("ring_") || one.starts_with("ratio_");
         }))
       say("The surrounding intensity is the mean in a ring of " +
-          std::to_string(json_get_or(study_.model().options, "ring", kUsualRing, "the options")) +
+          std::to_string(json_get_or(study_.model().options, "ring", kDefaultRing, "the options")) +
           " pixels that began 1 pixel outside the region and left out its neighbours, and the "
           "relative intensity is that of the region divided by it.");
     say("For each specimen, " + listed_in_words({of_levels.begin(), of_levels.end()}) +

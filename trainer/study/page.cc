@@ -36,7 +36,7 @@ std::string section_of_kind(const Study& study, const MeasureKind& kind, const s
     std::vector<std::string> titles = rows.front();
     for (std::size_t i = 1; i < titles.size(); ++i) titles[i].insert(0, "#");
     rows.erase(rows.begin());
-    const std::string name = study.class_to_name(one);
+    const std::string name = study.class_name_if_needed(one);
     for (std::vector<std::string>& row : rows) {
       for (std::string& cell : row) cell = html_text(cell);
     }

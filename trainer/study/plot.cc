@@ -93,7 +93,7 @@ class StudyPlot {
       const std::size_t row = i / across;
       left_ = width * static_cast<double>(i % across) + kAxisLeft;
       bottom_ = top + kPanelHeight * static_cast<double>(row) + kAxisTop + kAxisHeight;
-      const std::string of_class = study_.class_to_name(measure);
+      const std::string of_class = study_.class_name_if_needed(measure);
       titles.push_back(title_of_measure(study_, measure) +
                        (of_class.empty() ? "" : " for " + of_class));
       if (panels.size() > 1) {
@@ -190,7 +190,7 @@ class StudyPlot {
     line(left_, bottom_, left_, bottom_ - kAxisHeight);
     draw_title(title_of_measure(study_, measure), left_ - (step >= 1e3 ? 56 : 44));
     drawing_.text(left_ + axis_.width / 2, bottom_ - kAxisHeight - 14, "middle",
-                  elided(study_.class_to_name(measure), kLongestLabel));
+                  elided(study_.class_name_if_needed(measure), kLongestLabel));
   }
 
   // Along the vertical axis, and in two lines if it is longer than that.

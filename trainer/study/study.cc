@@ -81,7 +81,7 @@ std::string Study::name_of_class(const StudyMeasure& measure) const {
   return name == "object" && model().separated ? names.objects() : name;
 }
 
-std::string Study::class_to_name(const StudyMeasure& measure) const {
+std::string Study::class_name_if_needed(const StudyMeasure& measure) const {
   const std::string& name = model().classes[measure.number];
   const auto is_of_other = [&](const StudyMeasure& one) {
     return one.is_of_regions() && one.number != measure.number;

@@ -187,7 +187,7 @@ struct Study {
   // Returns the name of the measure's class, with the user's word for objects instead of "object".
   std::string name_of_class(const StudyMeasure& measure) const;
   // Returns name_of_class(), or nothing if the word for the objects makes it redundant.
-  std::string class_to_name(const StudyMeasure& measure) const;
+  std::string class_name_if_needed(const StudyMeasure& measure) const;
   // Returns the measure to show first. It prefers main ones, then thresholds, then columns.
   const StudyMeasure& leading_measure() const;
 };

@@ -165,7 +165,8 @@ static std::string table_of_specimens(const Study& study, const MeasureKind& kin
     const StudyMeasure& one = study.measures[m];
     const int decimals = decimals_of_measure(study, one);
     auto row = rows.begin();
-    row++->push_back(printable(study.class_to_name(one)) + " (" + verdict_in_words(one) + ")");
+    row++->push_back(printable(study.class_name_if_needed(one)) + " (" + verdict_in_words(one) +
+                     ")");
     for (const double value : only.values[m].values)
       row++->push_back(with_decimals(shown_factor(one) * value, decimals));
     const std::vector<std::string> mean = rows_of_measure(study, one)[1];
@@ -187,12 +188,12 @@ static std::string table_of_conditions(const Study& study, const MeasureKind& ki
     std::vector<std::vector<std::string>> rows = rows_of_measure(study, one);
     for (std::vector<std::string>& row : rows) row[0] = "  " + printable(row[0]);
     rows[0].assign(titles.size(), "");
-    rows[0][0] = printable(study.class_to_name(one)) + " (" + verdict_in_words(one) + ")";
-    for (auto& row : rows | std::views::drop(study.class_to_name(one).empty() ? 1 : 0))
+    rows[0][0] = printable(study.class_name_if_needed(one)) + " (" + verdict_in_words(one) + ")";
+    for (auto& row : rows | std::views::drop(study.class_name_if_needed(one).empty() ? 1 : 0))
       table.add(std::move(row));
   }
   return printable(title_of_measure(study, first)) +
-         (study.class_to_name(first).empty() ? ", " + verdict_in_words(first) : "") + "\n" +
+         (study.class_name_if_needed(first).empty() ? ", " + verdict_in_words(first) : "") + "\n" +
          table.text();
 }
 

@@ -45,7 +45,7 @@ std::string list_encoders(const fs::path& root) {
 
 }  // namespace
 
-fs::path usual_features_folder() {
+fs::path default_features_folder() {
   const fs::path cache = user_cache_folder();
   return (cache.empty() ? fs::temp_directory_path() : cache) / "features";
 }
@@ -65,7 +65,7 @@ EncoderFolder EncoderFolder::create(const fs::path& root, const Json& facts, std
   const std::string digest = digest_of_description(description);
   description["name"] = printable(name);
   EncoderFolder folder(root, digest, std::move(description));
-  if (root != usual_features_folder()) record_place(PlaceKind::features, root);
+  if (root != default_features_folder()) record_place(PlaceKind::features, root);
   if (fs::exists(folder.path() / kEncoderFile)) return folder;
   make_folders(folder.path());
   const FileLock only_writer = folder.lock();

@@ -17,7 +17,7 @@ namespace frag {
 inline constexpr const char* kEncoderFile = "encoder.json";
 
 // The default root of encoder folders: features/ in the user's cache, else in the temporary folder.
-std::filesystem::path usual_features_folder();
+std::filesystem::path default_features_folder();
 
 class EncoderFolder {
  public:

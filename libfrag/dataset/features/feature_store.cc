@@ -31,7 +31,7 @@ std::string pixels_key(const Source& source) {
 FragmentPlaces::FragmentPlaces(const Catalog& catalog)
     : catalog_(catalog), tiling_(text_of_tiling(catalog)) {}
 
-FeaturePlace FragmentPlaces::operator()(FragmentId id) {
+FeatureKey FragmentPlaces::operator()(FragmentId id) {
   if (id < first_ || id >= end_) {
     const Source source = catalog_.sources()[catalog_.locate(id).source];
     series_ = xxh3_128_hex(pixels_key(source) + tiling_);
@@ -45,7 +45,7 @@ FeaturePlace FragmentPlaces::operator()(FragmentId id) {
 FeatureStore::FeatureStore(EncoderFolder folder, Damage damage, std::optional<EncoderFolder> twin)
     : folder_(std::move(folder)), damage_(damage), twin_(std::move(twin)) {}
 
-std::span<const float> FeatureStore::find(const FeaturePlace& place) {
+std::span<const float> FeatureStore::find(const FeatureKey& place) {
   move_to(place);
   if (auto row = of_twin_.extract(place.number))
     changed_ = block_.insert(std::move(row)).inserted || changed_;
@@ -73,7 +73,7 @@ std::vector<float> FeatureStore::read(const Catalog& catalog, std::span<const Fr
   return rows;
 }
 
-void FeatureStore::add(const FeaturePlace& place, std::span<const float> features) {
+void FeatureStore::add(const FeatureKey& place, std::span<const float> features) {
   move_to(place);
   block_[place.number].assign(features.begin(), features.end());
   changed_ = true;
@@ -83,7 +83,7 @@ void FeatureStore::flush() {
   if (std::exchange(changed_, false)) write_feature_file(folder_, name_, marks_, block_);
 }
 
-void FeatureStore::move_to(const FeaturePlace& place) {
+void FeatureStore::move_to(const FeatureKey& place) {
   std::string name = place.series + "-" + std::to_string(place.number / kBlock);
   if (name == name_) return;
   flush();

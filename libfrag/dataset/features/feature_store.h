@@ -16,7 +16,7 @@
 
 namespace frag {
 
-struct FeaturePlace {
+struct FeatureKey {
   std::string series;       // a digest of a source's pixels and of the grid
   std::int64_t number = 0;  // of the tile in that grid
   std::string marks{};      // marks_of() the source, by which a withdrawal finds its features
@@ -25,13 +25,13 @@ struct FeaturePlace {
 // A text that identifies a source's pixels: their digest, size, channels and bit depth.
 std::string pixels_key(const Source& source);
 
-// Maps the id of a dataset's fragment to its FeaturePlace, the key of its features in a store.
+// Maps the id of a dataset's fragment to its FeatureKey, the key of its features in a store.
 class FragmentPlaces {
  public:
   // `catalog` must outlive this object.
   explicit FragmentPlaces(const Catalog& catalog);
   // The key of the features of fragment `id`. Errc::not_found if the dataset lacks that id.
-  FeaturePlace operator()(FragmentId id);
+  FeatureKey operator()(FragmentId id);
 
  private:
   const Catalog& catalog_;
@@ -53,16 +53,16 @@ class FeatureStore {
   const EncoderFolder& folder() const { return folder_; }
 
   // One fragment's features; empty if absent or in a damaged file. Valid until the next call.
-  std::span<const float> find(const FeaturePlace& place);
+  std::span<const float> find(const FeatureKey& place);
   // The features of `ids`, in that order, as [ids, width]. Errc::not_found if any is absent.
   std::vector<float> read(const Catalog& catalog, std::span<const FragmentId> ids);
 
   // Stores one fragment's features. They reach the disk on a change of block or flush(). Errc::io.
-  void add(const FeaturePlace& place, std::span<const float> features);
+  void add(const FeatureKey& place, std::span<const float> features);
   void flush();
 
  private:
-  void move_to(const FeaturePlace& place);
+  void move_to(const FeatureKey& place);
 
   const EncoderFolder folder_;
   const Damage damage_;

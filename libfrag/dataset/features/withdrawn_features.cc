@@ -54,7 +54,8 @@ std::vector<std::string> marks_in_file(const fs::path& file) {
 DeletedFeatures delete_withdrawn_features(const fs::path& root, const Marks& marks,
                                           fs::file_time_type since) {
   std::error_code absent;
-  DeletedFeatures deleted{.kept_unmarked = !fs::equivalent(root, usual_features_folder(), absent)};
+  DeletedFeatures deleted{.kept_unmarked =
+                              !fs::equivalent(root, default_features_folder(), absent)};
   if (marks.empty()) return deleted;
   const auto is_marked = [&marks](const std::string& mark) { return marks.contains(mark); };
   try {

@@ -10,7 +10,7 @@
 namespace frag {
 namespace {
 
-constexpr int kUsualKeyBits = 24, kSureKeyBits = 20;
+constexpr int kDefaultKeyBits = 24, kSureKeyBits = 20;
 constexpr int kGapBits = 2;  // that the code needs for each key in addition, at most on average
 constexpr int kLetterBits = 6;
 constexpr std::string_view kLetters =
@@ -70,8 +70,9 @@ KeySet::KeySet(std::vector<std::uint64_t> keys, std::size_t most_bytes) : values
   std::sort(values_.begin(), values_.end());
   values_.erase(std::unique(values_.begin(), values_.end()), values_.end());
   const std::size_t room = most_bytes * kLetterBits / values_.size();
-  bits_ = static_cast<int>(std::clamp<std::size_t>(room, kGapBits + 1, kGapBits + kUsualKeyBits)) -
-          kGapBits;
+  bits_ =
+      static_cast<int>(std::clamp<std::size_t>(room, kGapBits + 1, kGapBits + kDefaultKeyBits)) -
+      kGapBits;
   for (std::uint64_t& value : values_) value = value_of_key(value, values_.size(), bits_);
 }
 
@@ -102,7 +103,7 @@ KeySet KeySet::from_json(const Json& json, const std::string& what) {
   const auto count = json_get<std::uint64_t>(json, "count", what);
   if (count == 0) return set;
   set.bits_ = json_get<int>(json, "bits", what);
-  if (set.bits_ < 1 || set.bits_ > kUsualKeyBits)
+  if (set.bits_ < 1 || set.bits_ > kDefaultKeyBits)
     throw Error(Errc::bad_input, what + ": key \"bits\" is out of range");
   const auto text = json_get<std::string>(json, "code", what);
   LetterReader code(text, what);

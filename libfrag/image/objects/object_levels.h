@@ -14,7 +14,7 @@ namespace frag {
 
 // In pixels. An object's ring has the pixels that are nearer to it than to any other, at a distance
 // above kGapOfRing and up to kGapOfRing + the ring's width. The gap keeps the object's blur out.
-inline constexpr int kGapOfRing = 1, kUsualRing = 3, kWidestRing = 32;
+inline constexpr int kGapOfRing = 1, kDefaultRing = 3;
 
 // The intensities of one object in one channel.
 struct ObjectLevels {
@@ -29,7 +29,7 @@ struct LevelSource {
   std::size_t recorded = channels;     // only this many first channels can be saturated
   Box part = {0, 0, 1024, 1024};       // the size of the boxes to read
   const LabelImage* region = nullptr;  // 0 for the pixels that a ring may have; null: all
-  int ring = kUsualRing;               // the width of a ring, in pixels
+  int ring = kDefaultRing;             // the width of a ring, in pixels
   // Whether a ring ends only at objects of its own class, for maps that objects fill entirely.
   bool by_class = false;
 };

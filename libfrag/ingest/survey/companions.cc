@@ -307,7 +307,7 @@ std::vector<Proposal> remove_companions(const std::filesystem::path& folder,
   return remove_kinds(folder, names, classes, true, doubts);
 }
 
-void remove_by_products(const std::filesystem::path& folder, std::vector<std::string>& names) {
+void remove_byproducts(const std::filesystem::path& folder, std::vector<std::string>& names) {
   static const RE2 kOfCellpose(R"((.+)_(?:outlines|flows|dP|cellprob|cp_output|cp_masks)\.\w+)");
   std::set<std::string> stems;
   for (const std::string& name : names) stems.insert(name.substr(0, name.rfind('.')));

@@ -22,7 +22,7 @@ std::vector<Proposal> remove_companions(const std::filesystem::path& folder,
 
 // Removes thumbnails, previews, system files and Cellpose's outputs from `names`, the sorted paths
 // of unlabelled images in `folder`. Other masks stay.
-void remove_by_products(const std::filesystem::path& folder, std::vector<std::string>& names);
+void remove_byproducts(const std::filesystem::path& folder, std::vector<std::string>& names);
 
 // Whether `doubt`, a note from remove_companions(), names `file` as its example.
 inline bool is_doubt_about(const std::string& doubt, const std::string& file) {

@@ -44,7 +44,7 @@ struct FolderLevel {
     return all_match(kClass);
   }
   // Whether they differ only by a counter: day1 and day2, 40X and 100X, labA and labB.
-  bool are_counted() const {
+  bool differ_by_counter() const {
     static const RE2 kCounter(R"(\d+[A-Za-z]?|[-_ ][a-z]$|(\p{Ll}[-_ ]?)[A-Z]$)");
     FolderNames rests;
     for (std::string name : names) {
@@ -111,7 +111,7 @@ class LevelReader {
     for (const std::string& name : split_folders_) splits.insert(split_of_folder(name).value());
     if (takes_splits_) found_.splits.assign(splits.begin(), splits.end());
     if (depth) found_.readings.push_back(reading_at(*depth));
-    if (depth) found_.are_counted = levels_[*depth].are_counted();
+    if (depth) found_.differ_by_counter = levels_[*depth].differ_by_counter();
     if (depth && classes.empty()) seek_rival(*depth);
     return std::move(found_);
   }
@@ -182,7 +182,7 @@ class LevelReader {
   // As data/a/ and data/b/ next to figures/: only one folder has subfolders, and most images.
   bool may_be_wrapper(std::size_t depth) const {
     const std::size_t next = depth + 1;
-    if (next == levels_.size() || !divides(next) || levels_[next].are_counted()) return false;
+    if (next == levels_.size() || !divides(next) || levels_[next].differ_by_counter()) return false;
     FolderNames parents;
     for (const auto& [path, images] : folders_) {
       if (path.size() > next) parents.insert(path[depth]);
@@ -200,10 +200,11 @@ class LevelReader {
       const FolderLevel& lower = levels_[i];
       if (i == split_ || lower.are_splits() || !are_crossed(depth, i)) continue;
       const bool is_much_coarser = 2 * lower.names.size() < upper.names.size();
-      const bool is_series = upper.are_counted() && (!upper.are_small_numbers() || is_much_coarser);
+      const bool is_series =
+          upper.differ_by_counter() && (!upper.are_small_numbers() || is_much_coarser);
       const bool is_counter =
-          lower.are_counted() && !(is_series && lower.are_small_numbers() &&
-                                   (is_much_coarser || lower.names.contains("0")));
+          lower.differ_by_counter() && !(is_series && lower.are_small_numbers() &&
+                                         (is_much_coarser || lower.names.contains("0")));
       if (is_counter && !is_series) continue;
       const bool is_only_other = dividing == (divides(i) ? 1U : 0U);
       const Proposal rival = reading_at(i);

@@ -19,7 +19,8 @@ struct FolderLevels {
   std::string doubt;                 // a note on another, unlikely level of classes; may be empty
   std::vector<std::string> splits;   // the splits that folders name, in standard spelling; sorted
   std::vector<Proposal> unlabelled;  // `exclude` proposals for splits without class folders
-  bool are_counted = false;  // the first reading's classes differ only by a counter: day1, day2
+  bool differ_by_counter =
+      false;  // the first reading's classes differ only by a counter: day1, day2
 };
 
 // The split that a folder's name means, also among other words: "train" for "seg_train".

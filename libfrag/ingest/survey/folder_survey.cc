@@ -206,7 +206,7 @@ class FolderSurveyor {
   FolderClasses read_levels(const std::vector<std::string>& all, std::vector<std::string> names,
                             const std::string& tables) {
     FolderLevels levels = find_folder_levels(names, scope_.classes, !asked_.states("split"));
-    FolderClasses folders{std::move(names), levels.readings, {}, levels.are_counted};
+    FolderClasses folders{std::move(names), levels.readings, {}, levels.differ_by_counter};
     const auto of_masks = std::ranges::find_if(excluded_, [](const Proposal& kind) {
       return kind.evidence.starts_with("there are masks");
     });

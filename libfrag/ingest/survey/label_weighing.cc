@@ -26,7 +26,7 @@ std::map<std::string, std::size_t> images_by_class(const FolderClasses& folders)
 
 // As patient_1 and patient_2.
 bool are_specimens(const FolderClasses& folders) {
-  return folders.are_counted && names_specimen(folders.class_of.begin()->second);
+  return folders.differ_by_counter && names_specimen(folders.class_of.begin()->second);
 }
 
 bool have_numbers(const PairsByClass& classes) {
@@ -180,10 +180,11 @@ Likelier weigh_source(const std::filesystem::path& folder, const LabelSource& so
     return weigh_one_class(folder, classes.begin()->first, source.pairs.front(), folders);
   }
   // Classes may be counted too, as day1 and day2. Then they are few, or masks lie among them.
-  const bool may_be_specimens = classes.begin()->first.size() > 1 &&
-                                (folders.are_counted ? !lies_beside(source.pairs.front()) ||
-                                                           classes.size() > 2 * kMostCountedClasses
-                                                     : have_numbers(classes));
+  const bool may_be_specimens =
+      classes.begin()->first.size() > 1 &&
+      (folders.differ_by_counter
+           ? !lies_beside(source.pairs.front()) || classes.size() > 2 * kMostCountedClasses
+           : have_numbers(classes));
   return may_be_specimens || are_separate_sets(folder, classes) ? Likelier::either
                                                                 : Likelier::folders;
 }

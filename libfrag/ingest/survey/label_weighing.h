@@ -18,8 +18,8 @@ struct FolderClasses {
   std::vector<std::string> images;  // without masks, thumbnails and figures; sorted
   std::vector<Proposal> readings;   // complete `labels` proposals; none if no level has classes
   std::map<std::string, std::string> class_of;  // each image's class under the first reading
-  bool are_counted = false;      // the classes differ only by a counter, as day1 and day2
-  std::string unpaired_masks{};  // a message on masks that were left out; empty if none were
+  bool differ_by_counter = false;  // the classes differ only by a counter, as day1 and day2
+  std::string unpaired_masks{};    // a message on masks that were left out; empty if none were
 };
 
 enum class Likelier { folders, either, source };

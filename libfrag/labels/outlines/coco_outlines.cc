@@ -32,17 +32,17 @@ std::vector<std::int64_t> runs_in_letters(std::string_view letters) {
   int shift = 0;
   for (const char letter : letters) {
     const int bits = letter - '0';
-    if (bits < 0 || bits >= 2 * kMore || shift >= kMostBits) throw OddOutline(kWrongRuns);
+    if (bits < 0 || bits >= 2 * kMore || shift >= kMostBits) throw InvalidOutline(kWrongRuns);
     number |= std::int64_t{bits % kMore} << shift;
     shift += kBits;
     if (bits >= kMore) continue;
     if (bits >= kSign) number -= std::int64_t{1} << shift;
     if (runs.size() > 2) number += runs[runs.size() - 2];
-    if (number < 0 || number > kLongestRun) throw OddOutline(kWrongRuns);
+    if (number < 0 || number > kLongestRun) throw InvalidOutline(kWrongRuns);
     runs.push_back(std::exchange(number, 0));
     shift = 0;
   }
-  if (shift > 0) throw OddOutline(kWrongRuns);
+  if (shift > 0) throw InvalidOutline(kWrongRuns);
   return runs;
 }
 
@@ -52,7 +52,7 @@ std::vector<std::int64_t> runs_in(const JsonPart& counts) {
   std::vector<std::int64_t> runs;
   for (const element item : json_list(counts, "\"counts\"")) {
     const std::int64_t run = json_integer(element(item)).value_or(-1);
-    if (run < 0 || run > kLongestRun) throw OddOutline(kWrongRuns);
+    if (run < 0 || run > kLongestRun) throw InvalidOutline(kWrongRuns);
     runs.push_back(run);
   }
   return runs;
@@ -68,7 +68,7 @@ std::vector<AnnotationRing> rings_of_runs(const std::vector<std::int64_t>& runs,
   std::int64_t at = 0;
   for (std::size_t i = 0; i < runs.size(); ++i) {
     const std::int64_t end = at + runs[i];
-    if (end > width * height) throw OddOutline(kWrongRuns);
+    if (end > width * height) throw InvalidOutline(kWrongRuns);
     while (i % 2 == 1 && at < end) {
       const std::int64_t x = at / height, y = at % height;
       const std::int64_t rows = std::min(height - y, end - at);
@@ -79,7 +79,7 @@ std::vector<AnnotationRing> rings_of_runs(const std::vector<std::int64_t>& runs,
     }
     at = end;
   }
-  if (at != width * height) throw OddOutline(kWrongRuns);
+  if (at != width * height) throw InvalidOutline(kWrongRuns);
   return rings;
 }
 
@@ -89,7 +89,7 @@ void take_runs(const object& runs, const std::string& class_name, OutlineList& l
   Annotations& found = list.found;
   if (width == 0 || height == 0 ||
       (found.width > 0 && (width != found.width || height != found.height)))
-    throw OddOutline("the size of its run lengths is not that of its image");
+    throw InvalidOutline("the size of its run lengths is not that of its image");
   found.width = width;
   found.height = height;
   std::vector<AnnotationRing> rings = rings_of_runs(runs_in(runs["counts"]), width, height);
@@ -101,7 +101,7 @@ void take_coco_polygon(const array& polygon, const std::string& class_name, Outl
   std::vector<double> numbers;
   for (const element number : polygon)
     numbers.push_back(json_number(element(number), "a coordinate is not a number"));
-  if (numbers.size() % 2 != 0) throw OddOutline("a point has fewer than two coordinates");
+  if (numbers.size() % 2 != 0) throw InvalidOutline("a point has fewer than two coordinates");
   OutlineCorners corners;
   for (std::size_t i = 0; i < numbers.size(); i += 2)
     corners.push_back({numbers[i], numbers[i + 1]});
@@ -114,12 +114,13 @@ void take_segmentation(const JsonPart& json, const std::string& class_name, Outl
   if (std::string_view text; json.get(text) == simdjson::SUCCESS && text.starts_with('[')) {
     simdjson::dom::parser parser;
     const std::string copy(text);
-    if (parser.allocate(copy.size(), 4) != simdjson::SUCCESS) throw OddOutline("it is too long");
+    if (parser.allocate(copy.size(), 4) != simdjson::SUCCESS)
+      throw InvalidOutline("it is too long");
     return take_segmentation(parser.parse(copy), class_name, list);
   }
   array polygons;
   if (json.get(polygons) != simdjson::SUCCESS || polygons.size() == 0)
-    throw OddOutline("it has only a box, which is no area; export the segmentation");
+    throw InvalidOutline("it has only a box, which is no area; export the segmentation");
   if (polygons.at(0).is_number()) return take_coco_polygon(polygons, class_name, list);
   for (const element polygon : polygons)
     take_coco_polygon(json_list(element(polygon), "a polygon"), class_name, list);

@@ -30,7 +30,7 @@ class RoiPath {
 
   // A line or a Bezier curve from the last corner.
   void curve_to(OutlineCorners controls) {
-    if (corners_.empty()) throw OddOutline("its path has no start");
+    if (corners_.empty()) throw InvalidOutline("its path has no start");
     const int steps = controls.size() == 1 ? 1 : 16;
     controls.insert(controls.begin(), corners_.back());
     for (int step = 1; step < steps; ++step)
@@ -67,15 +67,16 @@ class RoiFile {
  public:
   explicit RoiFile(const PackedFile& file) : file_(file) {
     constexpr std::size_t kMostBytes = std::size_t{16} << 20;
-    if (!is_imagej_roi(file.bytes)) throw OddOutline("it is not a ROI of ImageJ");
-    if (file.bytes.size() > kMostBytes) throw OddOutline("it has more than 16 MiB");
+    if (!is_imagej_roi(file.bytes)) throw InvalidOutline("it is not a ROI of ImageJ");
+    if (file.bytes.size() > kMostBytes) throw InvalidOutline("it has more than 16 MiB");
     second_ = number(kSecondHeader, 4);
   }
 
   bool is_area() const {
     const std::uint32_t subtype = number(kSubtype, 2);
     if (subtype == kText || subtype == kImage) return false;
-    if (type() > kPoint) throw OddOutline("it is of the unknown type " + std::to_string(type()));
+    if (type() > kPoint)
+      throw InvalidOutline("it is of the unknown type " + std::to_string(type()));
     return type() <= kOval || type() == kFreehand || type() == kTraced;
   }
 
@@ -120,7 +121,7 @@ class RoiFile {
 
   std::string_view part(std::size_t at, std::size_t count) const {
     if (at > file_.bytes.size() || count > file_.bytes.size() - at)
-      throw OddOutline("it ends early");
+      throw InvalidOutline("it ends early");
     return std::string_view(file_.bytes).substr(at, count);
   }
 
@@ -185,7 +186,7 @@ class RoiFile {
     for (std::size_t at = kCorners; at < end;) {
       const double segment = real(at);
       at += 4;
-      if (!(segment >= 0 && segment <= 4)) throw OddOutline("its path has an unknown segment");
+      if (!(segment >= 0 && segment <= 4)) throw InvalidOutline("its path has an unknown segment");
       const int kind = static_cast<int>(segment);
       if (kind == RoiPath::kClose) continue;
       OutlineCorners points;

@@ -30,7 +30,7 @@ OutlineCorners json_corners(const array& points) {
   OutlineCorners corners;
   for (const element point : points) {
     const array numbers = json_list(element(point), "a point");
-    if (numbers.size() < 2) throw OddOutline("a point has fewer than two coordinates");
+    if (numbers.size() < 2) throw InvalidOutline("a point has fewer than two coordinates");
     corners.push_back({json_number(numbers.at(0), "a coordinate is not a number"),
                        json_number(numbers.at(1), "a coordinate is not a number")});
   }
@@ -50,7 +50,7 @@ class GeoJsonReader {
       object feature;
       if (item.get(feature) != simdjson::SUCCESS ||
           (text_at(feature, "type") != "Feature" && !feature["geometry"].is_object()))
-        throw OddOutline("it is not an object of the type \"Feature\"");
+        throw InvalidOutline("it is not an object of the type \"Feature\"");
       take_feature(feature);
     });
   }
@@ -98,7 +98,7 @@ class GeoJsonReader {
     if (classification["names"].get(names) != simdjson::SUCCESS) return {};
     std::vector<std::string> parts;
     for (const element part : names) {
-      if (!part.is_string()) throw OddOutline("a name in its classification is not a string");
+      if (!part.is_string()) throw InvalidOutline("a name in its classification is not a string");
       parts.push_back(json_name(element(part)));
     }
     return join(parts, ": ");
@@ -108,7 +108,7 @@ class GeoJsonReader {
     if (axis.error() != simdjson::SUCCESS || axis.is_null()) return 0;
     const char* problem = "its plane is not a whole number from 0";
     const double index = json_number(axis, problem);
-    if (!(index >= 0 && index < 1e9) || index != std::floor(index)) throw OddOutline(problem);
+    if (!(index >= 0 && index < 1e9) || index != std::floor(index)) throw InvalidOutline(problem);
     return static_cast<std::int64_t>(index);
   }
 
@@ -128,15 +128,15 @@ class GeoJsonReader {
                       [&] { take_polygon(json_list(element(item), "a polygon")); });
       }
     } else {
-      throw OddOutline("its geometry is of the type " + in_quotes(one_line(type, 40)) +
-                       "; areas must be a Polygon or a MultiPolygon");
+      throw InvalidOutline("its geometry is of the type " + in_quotes(one_line(type, 40)) +
+                           "; areas must be a Polygon or a MultiPolygon");
     }
   }
 
   void take_part(const element& item) {
     object part;
     if (item.get(part) != simdjson::SUCCESS)
-      throw OddOutline("a geometry in its collection is not an object");
+      throw InvalidOutline("a geometry in its collection is not an object");
     take_geometry(part, Collections::refused);
   }
 
@@ -170,13 +170,13 @@ std::vector<AnnotationRing> rings_of_bitmap(std::string_view text, OutlineCorner
                                    &state, &saved));
   Image bitmap;
   try {
-    if (!file.starts_with("\x89PNG")) throw OddOutline("its bitmap is missing or no PNG");
+    if (!file.starts_with("\x89PNG")) throw InvalidOutline("its bitmap is missing or no PNG");
     if (const ImageHeader header = read_header(file); header.width * header.height > kMostPixels)
-      throw OddOutline("its bitmap has more than 2^26 pixels");
+      throw InvalidOutline("its bitmap has more than 2^26 pixels");
     bitmap = to_gray(decode_image(file));
   } catch (const Error& error) {
     if (error.code() != Errc::bad_input) throw;
-    throw OddOutline(std::string("its bitmap cannot be read: ") + error.what());
+    throw InvalidOutline(std::string("its bitmap cannot be read: ") + error.what());
   }
   const auto place = [&](std::int64_t x, std::int64_t y) {
     return OutlineCorner{std::floor(corner.x) + static_cast<double>(x),
@@ -197,7 +197,7 @@ std::vector<AnnotationRing> rings_of_bitmap(std::string_view text, OutlineCorner
 
 void take_labelme_shape(const element& item, OutlineList& list) {
   object shape;
-  if (item.get(shape) != simdjson::SUCCESS) throw OddOutline("it is not an object");
+  if (item.get(shape) != simdjson::SUCCESS) throw InvalidOutline("it is not an object");
   const std::string_view type = text_at(shape, "shape_type");
   if (type == "point" || type == "points" || type == "line" || type == "linestrip") {
     ++list.found.shapes;
@@ -219,8 +219,8 @@ void take_labelme_shape(const element& item, OutlineList& list) {
   } else if (type == "rectangle" && corners.size() == 2) {
     corners = rectangle_corners(corners[0], corners[1]);
   } else if (!type.empty() && type != "polygon" && !type.ends_with("rectangle")) {
-    throw OddOutline("it is of the type " + in_quotes(one_line(type, 40)) +
-                     "; draw polygons, rectangles or circles");
+    throw InvalidOutline("it is of the type " + in_quotes(one_line(type, 40)) +
+                         "; draw polygons, rectangles or circles");
   }
   list.add(label, corners);
 }

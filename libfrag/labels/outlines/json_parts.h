@@ -29,7 +29,7 @@ inline std::string_view text_at(const object& json, std::string_view key) {
 inline array json_list(const JsonPart& json, const char* what) {
   array list;
   if (json.get(list) != simdjson::SUCCESS)
-    throw OddOutline(std::string(what) + " is missing or not a list");
+    throw InvalidOutline(std::string(what) + " is missing or not a list");
   return list;
 }
 
@@ -38,7 +38,7 @@ inline double json_number(const JsonPart& json, const char* otherwise) {
   std::string_view text;
   if (json.get(number) == simdjson::SUCCESS) return number;
   if (json.get(text) == simdjson::SUCCESS) return coordinate_in(text);
-  throw OddOutline(otherwise);
+  throw InvalidOutline(otherwise);
 }
 
 // The value as an integer, or nullopt. Accepts 3.0, as scripts write it from a data frame or array.

@@ -18,10 +18,10 @@ namespace {
 constexpr double kMaxCoordinate = 2.0 * static_cast<double>(kMaxEdge);
 
 std::int64_t in_annotation_units(double pixels) {
-  if (!std::isfinite(pixels)) throw OddOutline("a coordinate is not a number");
+  if (!std::isfinite(pixels)) throw InvalidOutline("a coordinate is not a number");
   if (std::abs(pixels) > kMaxCoordinate) {
-    throw OddOutline("the coordinate " + one_line(format_fixed(pixels, 0), 24) +
-                     " is outside any image; coordinates must be pixels at full resolution");
+    throw InvalidOutline("the coordinate " + one_line(format_fixed(pixels, 0), 24) +
+                         " is outside any image; coordinates must be pixels at full resolution");
   }
   return std::llround(pixels * static_cast<double>(kAnnotationUnit));
 }
@@ -69,7 +69,8 @@ double coordinate_in(std::string_view text) {
   std::string number(trimmed(text));
   std::replace(number.begin(), number.end(), ',', '.');
   const auto value = parse_number(number);
-  if (!value) throw OddOutline("a coordinate is not a number: " + in_quotes(one_line(text, 24)));
+  if (!value)
+    throw InvalidOutline("a coordinate is not a number: " + in_quotes(one_line(text, 24)));
   return *value;
 }
 
@@ -107,7 +108,7 @@ void OutlineList::attempt(const std::string& feature, const std::function<void()
   if (open_attempts_++ == 0) ++annotations_;
   try {
     read();
-  } catch (const OddOutline& odd) {
+  } catch (const InvalidOutline& odd) {
     if (found.odd++ == 0) found.first_odd = feature + ": " + odd.what();
     if (AnnotationRing ring = box ? box() : AnnotationRing(); !ring.empty()) {
       found.unknown.push_back({.class_name = "", .rings = {std::move(ring)}, .is_unread = true});
@@ -127,7 +128,8 @@ void OutlineList::count_corners(std::uint64_t count) {
 std::string OutlineList::class_named(std::string_view written) {
   constexpr std::size_t kMostBytes = 255;  // of a folder's name
   std::string name = normal_form(written);
-  if (name.size() > kMostBytes) throw OddOutline("its class has more than 255 bytes; rename it");
+  if (name.size() > kMostBytes)
+    throw InvalidOutline("its class has more than 255 bytes; rename it");
   name = with_plain_blanks(std::move(name));
   if (name.empty()) return name;
   const auto is_slash = [](char c) { return c == '/' || c == '\\'; };
@@ -136,7 +138,7 @@ std::string OutlineList::class_named(std::string_view written) {
   std::replace_if(name.begin(), name.end(), is_slash, '_');
   const std::string problem = class_name_problem(name);
   if (!problem.empty())
-    throw OddOutline("its class " + in_quotes(printable(name)) + " " + problem + "; rename it");
+    throw InvalidOutline("its class " + in_quotes(printable(name)) + " " + problem + "; rename it");
   return name;
 }
 

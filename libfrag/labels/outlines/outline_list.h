@@ -17,13 +17,13 @@
 namespace frag {
 
 // Thrown for one unusable feature. OutlineList::attempt() catches it, so the file is still read.
-struct OddOutline : std::runtime_error {
+struct InvalidOutline : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
 // Thrown for an outline that covers no area.
-struct EmptyOutline : OddOutline {
-  using OddOutline::OddOutline;
+struct EmptyOutline : InvalidOutline {
+  using InvalidOutline::InvalidOutline;
 };
 
 // A corner of an outline, in pixels.
@@ -37,11 +37,12 @@ using OutlineCorners = std::vector<OutlineCorner>;
 OutlineCorners rectangle_corners(OutlineCorner a, OutlineCorner b, double rounding = 0);
 OutlineCorners ellipse_corners(OutlineCorner a, OutlineCorner b);
 
-// Parses a number with a decimal point or comma. Throws OddOutline for any other text.
+// Parses a number with a decimal point or comma. Throws InvalidOutline for any other text.
 double coordinate_in(std::string_view text);
 
 // Converts pixels to a ring, dropping a repeated first corner. Empty for fewer than three corners.
-// Throws OddOutline for a coordinate that is not finite, or whose magnitude exceeds 2 * kMaxEdge.
+// Throws InvalidOutline for a coordinate that is not finite, or whose magnitude exceeds 2 *
+// kMaxEdge.
 AnnotationRing ring_of_corners(const OutlineCorners& corners);
 
 // The smallest upright box around a ring.
@@ -64,13 +65,13 @@ class OutlineList {
   // Rejects the file for its unsupported format: throws ForeignOutlines with its name and `why`.
   [[noreturn]] void refuse_format(const std::string& why) const;
 
-  // Calls `read` for one `feature`, such as "feature 3", and records an OddOutline in `found`
+  // Calls `read` for one `feature`, such as "feature 3", and records an InvalidOutline in `found`
   // instead of failing. `box`, if given, then returns where the feature lies, or an empty ring.
   void attempt(const std::string& feature, const std::function<void()>& read,
                const std::function<AnnotationRing()>& box = {});
 
-  // Adds a region, cleaning its class name and dropping empty rings. Throws OddOutline if the first
-  // ring is empty or the name cannot be a class.
+  // Adds a region, cleaning its class name and dropping empty rings. Throws InvalidOutline if the
+  // first ring is empty or the name cannot be a class.
   void add(Region region);
   void add(std::string class_name, const OutlineCorners& corners);
 

@@ -53,10 +53,10 @@ void take_via_region(const element& region, OutlineList& list) {
     const array ys = json_list(shape["all_points_y"], "\"all_points_y\"");
     auto corner = corners.begin();
     for (const element y : ys) {
-      if (corner == corners.end()) throw OddOutline("a point has fewer than two coordinates");
+      if (corner == corners.end()) throw InvalidOutline("a point has fewer than two coordinates");
       (corner++)->y = json_number(element(y), "a coordinate is not a number");
     }
-    if (corner != corners.end()) throw OddOutline("a point has fewer than two coordinates");
+    if (corner != corners.end()) throw InvalidOutline("a point has fewer than two coordinates");
   } else if (kind == "rect") {
     corners = rectangle_corners({number("x"), number("y")},
                                 {number("x") + number("width"), number("y") + number("height")});
@@ -66,7 +66,7 @@ void take_via_region(const element& region, OutlineList& list) {
     corners = via_ellipse({number("cx"), number("cy")}, {number("rx"), number("ry")},
                           shape["theta"].is_number() ? number("theta") : 0);
   } else {
-    throw OddOutline("it is of the type " + in_quotes(one_line(kind, 40)));
+    throw InvalidOutline("it is of the type " + in_quotes(one_line(kind, 40)));
   }
   list.add(class_of_via_region(region["region_attributes"]), corners);
 }

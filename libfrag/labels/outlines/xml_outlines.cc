@@ -38,7 +38,7 @@ OutlineCorners xml_corners(const xml_node& parent) {
 }
 
 [[noreturn]] void refuse_xml_shape(const std::string& type) {
-  throw OddOutline("it is of the unknown type " + in_quotes(one_line(type, 40)));
+  throw InvalidOutline("it is of the unknown type " + in_quotes(one_line(type, 40)));
 }
 
 void take_asap(const xml_node& annotation, OutlineList& list) {
@@ -101,7 +101,7 @@ class AperioLayer {
     if (corners.size() == 2 && type == "1") corners = rectangle_corners(corners[0], corners[1]);
     if (corners.size() == 2 && type == "2") corners = ellipse_corners(corners[0], corners[1]);
     AnnotationRing ring = ring_of_corners(corners);
-    if (ring.empty()) throw OddOutline("it has fewer than three corners");
+    if (ring.empty()) throw InvalidOutline("it has fewer than three corners");
     return ring;
   }
 
@@ -145,7 +145,7 @@ void read_aperio(const xml_node& root, OutlineList& list) {
 
 void take_labelme_object(const xml_node& object, OutlineList& list) {
   if (object.child("deleted").text().as_bool()) return;
-  if (object.child("polygon").empty()) throw OddOutline("it has no polygon");
+  if (object.child("polygon").empty()) throw InvalidOutline("it has no polygon");
   OutlineCorners corners;
   for (const xml_node point : object.child("polygon").children("pt"))
     corners.push_back(

@@ -116,18 +116,18 @@ void read_yolo_outlines(std::string_view text, const YoloClasses& classes, Outli
     ++lines;
     boxes += words.size() <= kNumbersOfBox ? 1 : 0;
     list.attempt("line " + std::to_string(number), [&] {
-      if (words.size() <= kNumbersOfBox) throw OddOutline("it is a box, not a polygon");
+      if (words.size() <= kNumbersOfBox) throw InvalidOutline("it is a box, not a polygon");
       OutlineCorners corners;
       for (std::size_t i = 1; i + 1 < words.size(); i += 2) {
         const double x = coordinate_in(words[i]), y = coordinate_in(words[i + 1]);
         if (std::max(x, y) > kFarOutside)
-          throw OddOutline("its coordinates must be shares of the image's edges, from 0 to 1");
+          throw InvalidOutline("its coordinates must be shares of the image's edges, from 0 to 1");
         corners.push_back({x * kYoloEdge, y * kYoloEdge});
       }
       const auto name =
           classes.names.find(parse_integer(words[0].substr(0, words[0].find('.'))).value_or(-1));
       if (name == classes.names.end())
-        throw OddOutline(classes.file.filename().string() + " names no class " + words[0]);
+        throw InvalidOutline(classes.file.filename().string() + " names no class " + words[0]);
       list.add(name->second, corners);
     });
   }

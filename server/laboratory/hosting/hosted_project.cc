@@ -50,8 +50,8 @@ http::HttpError silence_of(const fs::path& folder) {
                          5);
 }
 
-HostedProject::HostedProject(fs::path folder, const Premises& premises)
-    : folder_(std::move(folder)), premises_(premises) {
+HostedProject::HostedProject(fs::path folder, const SharedServices& services)
+    : folder_(std::move(folder)), services_(services) {
   const fs::path task = work() / "task.json";
   if (!fs::exists(task)) return;
   if (const Json state = parse_if_json(read_file(task));
@@ -74,12 +74,12 @@ void HostedProject::change(const std::function<void(ProjectRecord&)>& edit) {
 
 // A consent holds for one grid, not for another that the operator offers later.
 bool HostedProject::uses_grid() const {
-  return !premises_.grid.address().empty() && record().grid == premises_.grid.address();
+  return !services_.grid.address().empty() && record().grid == services_.grid.address();
 }
 
 std::uint64_t HostedProject::quota() const {
   const std::uint64_t own = record().quota;
-  return own > 0 ? own : premises_.options.quota;
+  return own > 0 ? own : services_.options.quota;
 }
 
 // Only requests and tasks change its files, and the laboratory keeps asking for a task.
@@ -110,7 +110,7 @@ void HostedProject::admit(std::uint64_t bytes) {
 
 bool HostedProject::is_offered(const fs::path& folder) const {
   std::error_code gone;
-  return std::ranges::any_of(premises_.options.offers,
+  return std::ranges::any_of(services_.options.offers,
                              [real = fs::canonical(folder, gone)](const fs::path& offer) {
                                return is_within(real, offer);
                              });
@@ -147,13 +147,13 @@ void HostedProject::require_answering_folders() {
 
 void HostedProject::start() {
   if (stop_requested()) throw http::try_later("the server is ending");
-  const LaboratoryOptions& options = premises_.options;
+  const LaboratoryOptions& options = services_.options;
   const ProjectRecord stored = record();
   token_ = random_hex(16);
   ProjectStart start{.files = folder_ / kProjectFiles,
                      .encoders = options.encoders(),
                      .token = token_,
-                     .label = premises_.grid.label_of(id()),
+                     .label = services_.grid.label_of(id()),
                      .terms = {.device = options.device,
                                .is_shared = true,
                                .encoder = options.encoder,
@@ -290,7 +290,7 @@ void HostedProject::catch_up() {
   if (!is_behind()) return;
   const std::lock_guard lock(tidying_mutex_);
   while (is_behind() && !is_removed_) {
-    std::vector<Json> due = premises_.log.withdrawals();
+    std::vector<Json> due = services_.log.withdrawals();
     const std::size_t all = due.size();
     const std::set<std::string> done = carried_out_by(folder_);
     std::erase_if(due, [&](const Json& one) {
@@ -301,7 +301,7 @@ void HostedProject::catch_up() {
   }
 }
 
-void HostedProject::look_after() {
+void HostedProject::retry_withdrawals() {
   try {
     if (waits_ && Clock::now() > next_repeat_.load()) looked_at_ = 0;  // for shares within folders
     waits_ ? refresh() : catch_up();
@@ -323,10 +323,10 @@ Json HostedProject::withdraw(const Json& withdrawal) {
     Json entry = Json::object();
     if (withdrawal.contains("project")) entry["project"] = id();
     entry["traces"] = traces = outcome["traces"];
-    if (std::ranges::none_of(premises_.log.withdrawals(), [&](const Json& one) {
+    if (std::ranges::none_of(services_.log.withdrawals(), [&](const Json& one) {
           return one["traces"] == traces && one.value("project", "") == entry.value("project", "");
         }))
-      premises_.log.add(kByServer, "withdraw", entry);
+      services_.log.add(kByServer, "withdraw", entry);
   }
 }
 
@@ -346,7 +346,7 @@ void HostedProject::carry_out(const std::vector<Json>& withdrawals) {
       Json told{{"project", id()}, {"withdrawal", key}};
       told.update(outcome);
       told.erase("names");  // the log names no file
-      premises_.log.note(kByServer, "carry out", told);
+      services_.log.note(kByServer, "carry out", told);
       tell_status("the project " + id() + " has carried out the withdrawal of " +
                   withdrawal["time"].get<std::string>());
     }
@@ -369,9 +369,9 @@ Json HostedProject::outcome_of(const std::string& withdrawal) {
 // Deleting here does not wait for a grid. Its jobs are removed once it answers again.
 std::vector<std::string> HostedProject::clear_grid_if_possible(const Json& copies) {
   if (copies.empty() && problem_of_record(folder_).empty() && !uses_grid()) return {};
-  std::vector<std::string> left{premises_.grid.address()};
+  std::vector<std::string> left{services_.grid.address()};
   try {
-    left = premises_.grid.clear(id(), copies);
+    left = services_.grid.clear(id(), copies);
   } catch (const Error& error) {
     tell_warning(error.what());
   }
@@ -382,16 +382,16 @@ std::vector<std::string> HostedProject::clear_grid_if_possible(const Json& copie
 
 void HostedProject::clear_known_copies() {
   const fs::path dataset = dataset_of_training(work());
-  premises_.grid.clear(id(), copies_on_grids(work()));
+  services_.grid.clear(id(), copies_on_grids(work()));
   for (const KnownCopy& copy : known_copies(dataset)) {
-    if (!copy.address.empty() && copy.address == premises_.grid.address())
+    if (!copy.address.empty() && copy.address == services_.grid.address())
       forget_copy(dataset, copy);
   }
 }
 
 void HostedProject::tidy_grid(bool has_jobs) {
   const auto is_there = [&](const Json& copy) {
-    return copy.at("address") == premises_.grid.address();
+    return copy.at("address") == services_.grid.address();
   };
   if (!has_jobs && std::ranges::none_of(copies_on_grids(work()), is_there)) return;
   require_answering_folders();

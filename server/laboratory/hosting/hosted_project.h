@@ -26,7 +26,7 @@
 namespace frag::workbench {
 
 // What all projects of a laboratory share.
-struct Premises {
+struct SharedServices {
   const LaboratoryOptions& options;
   ActionLog& log;
   const GridJobs grid;
@@ -34,8 +34,8 @@ struct Premises {
 
 class HostedProject {
  public:
-  // `folder` holds the project's record, project.json. `premises` must outlive this object.
-  HostedProject(std::filesystem::path folder, const Premises& premises);
+  // `folder` holds the project's record, project.json. `services` must outlive this object.
+  HostedProject(std::filesystem::path folder, const SharedServices& services);
 
   std::string id() const { return folder_.filename(); }
   const std::filesystem::path& folder() const { return folder_; }
@@ -75,13 +75,15 @@ class HostedProject {
   bool give_turn(const Json& task);
 
   // Whether the log has withdrawals that the project has not checked yet.
-  bool is_behind() const { return looked_at_ != premises_.log.withdrawal_count(); }
+  bool is_behind() const { return looked_at_ != services_.log.withdrawal_count(); }
   // Carries out the log's new withdrawals; one that finds files stops the task. Errors as ask().
   void catch_up();
-  // Whether look_after() is due, because a withdrawal is new or waits for an absent folder.
-  bool needs_care() const { return Clock::now() > next_care_.load() && (is_behind() || waits_); }
-  void look_after();  // carries out new and waiting withdrawals; a failure is only a warning
-  // Whether the last look_after() has failed, and a withdrawal is still open.
+  // Whether retry_withdrawals() is due, because a withdrawal is new or waits for an absent folder.
+  bool withdrawal_is_due() const {
+    return Clock::now() > next_care_.load() && (is_behind() || waits_);
+  }
+  void retry_withdrawals();  // carries out new and waiting withdrawals; a failure is only a warning
+  // Whether the last retry_withdrawals() has failed, and a withdrawal is still open.
   bool has_withdrawal_trouble() const { return has_trouble_ && (is_behind() || waits_); }
   // Calls catch_up(), and returns the answer of withdraw_files() for the withdrawal with this id,
   // plus the `unread` files and the grids that data is `left_on`. HttpError 404 if it was not
@@ -115,14 +117,15 @@ class HostedProject {
   std::vector<std::string> clear_grid_if_possible(const Json& copies);
 
   const std::filesystem::path folder_;
-  const Premises& premises_;
+  const SharedServices& services_;
   // While these two counters differ, the project may have an unfinished task.
   std::atomic<std::uint64_t> tasks_asked_ = 0, tasks_ended_ = 0;
   std::atomic<std::size_t> looked_at_ = 0;  // how many of the log's withdrawals were checked
   std::atomic<Clock::time_point> last_request_{}, next_look_{}, next_note_{};
   std::atomic<Clock::time_point> next_probe_{}, next_care_{}, next_repeat_{};
   std::atomic<int> threads_ = 0;
-  // `waits_`: a withdrawal waits for unreadable files. `has_trouble_`: look_after() has failed.
+  // `waits_`: a withdrawal waits for unreadable files. `has_trouble_`: retry_withdrawals() has
+  // failed.
   std::atomic<bool> waits_ = false, has_trouble_ = false;
 
   std::mutex size_mutex_;  // guards the two below

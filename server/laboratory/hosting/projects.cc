@@ -16,11 +16,11 @@ bool is_member(const HostedProject& project, const std::string& person) {
   }
 }
 
-Projects::Projects(const Premises& premises) : premises_(premises) {
-  make_folders(premises.options.projects());
-  finish_removals(premises.options.projects());
-  for (const std::filesystem::path& folder : project_folders(premises.options.state))
-    projects_[folder.filename()] = std::make_shared<HostedProject>(folder, premises);
+Projects::Projects(const SharedServices& services) : services_(services) {
+  make_folders(services.options.projects());
+  finish_removals(services.options.projects());
+  for (const std::filesystem::path& folder : project_folders(services.options.state))
+    projects_[folder.filename()] = std::make_shared<HostedProject>(folder, services);
 }
 
 std::vector<Projects::Shared> Projects::all() const {
@@ -53,16 +53,16 @@ Projects::Shared Projects::add(const std::string& name, const std::string& perso
   constexpr std::size_t kMostProjects = 50;
   if (of_member(person).size() >= kMostProjects)
     throw http::HttpError(409, "you have 50 projects; delete or leave one first");
-  const std::filesystem::path folder = premises_.options.projects() / random_hex(6);
+  const std::filesystem::path folder = services_.options.projects() / random_hex(6);
   make_folders(folder);
   write_json(folder / kProjectRecord, to_json(ProjectRecord{name, {person}}));
-  premises_.log.note(person, "create", {{"project", folder.filename()}});
+  services_.log.note(person, "create", {{"project", folder.filename()}});
   const std::lock_guard lock(mutex_);
-  return projects_[folder.filename()] = std::make_shared<HostedProject>(folder, premises_);
+  return projects_[folder.filename()] = std::make_shared<HostedProject>(folder, services_);
 }
 
 std::vector<std::string> Projects::remove(const Shared& project, const std::string& by) {
-  premises_.log.note(by, "delete", {{"project", project->id()}});
+  services_.log.note(by, "delete", {{"project", project->id()}});
   std::vector<std::string> left = project->remove();
   const std::lock_guard lock(mutex_);
   projects_.erase(project->id());
@@ -76,7 +76,7 @@ std::uint64_t Projects::used() const {
 }
 
 std::string Projects::lack_of_room(std::uint64_t bytes) const {
-  const LaboratoryOptions& options = premises_.options;
+  const LaboratoryOptions& options = services_.options;
   if (const std::uint64_t free = std::filesystem::space(options.state).available;
       free < options.min_free + bytes) {
     return "the server's disk is nearly full: it has " + format_bytes(free) +

@@ -18,7 +18,7 @@ class Projects {
  public:
   using Shared = std::shared_ptr<HostedProject>;
 
-  explicit Projects(const Premises& premises);  // `premises` must outlive this object
+  explicit Projects(const SharedServices& services);  // `services` must outlive this object
 
   std::vector<Shared> all() const;
   std::vector<Shared> of_member(const std::string& person) const;
@@ -37,7 +37,7 @@ class Projects {
   std::string lack_of_room(std::uint64_t bytes = 0) const;
 
  private:
-  const Premises& premises_;
+  const SharedServices& services_;
   mutable std::mutex mutex_;  // guards projects_
   std::map<std::string, Shared> projects_;
 };

@@ -38,8 +38,8 @@ std::int64_t milliseconds_now() {
 
 }  // namespace
 
-Queue::Queue(const Premises& premises, Projects& projects, Encoders& encoders)
-    : premises_(premises),
+Queue::Queue(const SharedServices& services, Projects& projects, Encoders& encoders)
+    : services_(services),
       projects_(projects),
       encoders_(encoders),
       advancing_(repeating([this] { advance(); })),
@@ -47,7 +47,7 @@ Queue::Queue(const Premises& premises, Projects& projects, Encoders& encoders)
 
 Json Queue::wait_for(const Projects::Shared& project, const char* what,
                      const std::function<Json()>& work) {
-  if (std::optional<Json> answer = errands_.run(project->id() + what, work)) return *answer;
+  if (std::optional<Json> answer = timed_calls_.run(project->id() + what, work)) return *answer;
   throw http::try_later("the project " + project->id() + " does not answer");
 }
 
@@ -81,7 +81,7 @@ std::vector<Queue::Entry> Queue::open_tasks() {
     if (task == "unknown" || (is_same && task["state"] == "running")) continue;
     if (!before.waits()) last_served_[{before.by(), before.trains()}] = milliseconds_now();
     if (before.trains()) ++trainings_ended_;
-    premises_.log.note(before.by(), "end task",
+    services_.log.note(before.by(), "end task",
                        {{"project", before.project->id()},
                         {"kind", before.task["kind"]},
                         {"state", is_same ? task["state"] : Json("ended")}});
@@ -92,12 +92,12 @@ std::vector<Queue::Entry> Queue::open_tasks() {
 void Queue::stop(HostedProject& project, const std::string& by, const std::string& reason) {
   if (const Json task = project.ask("/inner/task"); !task.is_object() || task["state"] != "running")
     throw http::HttpError(404, "no task of this project runs or waits");
-  premises_.log.note(by, "stop task", {{"project", project.id()}, {"reason", reason}});
+  services_.log.note(by, "stop task", {{"project", project.id()}, {"reason", reason}});
   project.ask("/inner/stop", {{"reason", reason}});
 }
 
 void Queue::stop_unwanted(const std::vector<Entry>& open) {
-  const std::vector<std::string> people = people_of(premises_.options.state);
+  const std::vector<std::string> people = people_of(services_.options.state);
   const std::string lack = projects_.lack_of_room();
   for (const Entry& one : open) {
     std::string reason = lack;
@@ -165,14 +165,14 @@ void Queue::tidy() {
     next_look_at_grid_ = now + std::chrono::seconds(has_grid_trouble_ ? 10 : 60);
   }
   for (const Projects::Shared& project : projects_.all()) {
-    if (project->needs_care())
-      errands_.run(project->id(), [project] { return project->look_after(), Json(); });
+    if (project->withdrawal_is_due())
+      timed_calls_.run(project->id(), [project] { return project->retry_withdrawals(), Json(); });
   }
 }
 
 // A project that does not train has nothing on the grid, however its training has ended.
 void Queue::tidy_grid() {
-  const GridJobs& grid = premises_.grid;
+  const GridJobs& grid = services_.grid;
   if (grid.address().empty()) return;
   std::string problem;
   const auto attempt = [&](const auto& work) {

@@ -22,7 +22,7 @@ namespace frag::workbench {
 class Queue {
  public:
   // The arguments must outlive this object. Interrupted tasks resume in their earlier order.
-  Queue(const Premises& premises, Projects& projects, Encoders& encoders);
+  Queue(const SharedServices& services, Projects& projects, Encoders& encoders);
 
   // Lists the open tasks in order, with "by", "kind", "waiting" and "seconds_left". Those of
   // `person`'s projects add "project" and "name"; for kByOperator, all do, and add "asked".
@@ -52,7 +52,7 @@ class Queue {
   void tidy();
   void tidy_grid();
 
-  const Premises& premises_;
+  const SharedServices& services_;
   Projects& projects_;
   Encoders& encoders_;
   mutable std::mutex mutex_;  // guards entries_, which only advance() writes
@@ -63,7 +63,7 @@ class Queue {
   std::atomic<std::uint64_t> trainings_ended_ = 1, trainings_tidied_ = 0;
   std::atomic<bool> has_grid_trouble_ = false;
   std::chrono::steady_clock::time_point next_look_at_grid_{};  // only tidy() uses it
-  Errands errands_;
+  TimedCalls timed_calls_;
   std::jthread advancing_, tidying_;  // last, so that they end first
 };
 

@@ -55,7 +55,7 @@ std::string secret_of(const fs::path& state, const std::string& purpose) {
   return sha256_hex(purpose + "\n" + read_file(state / "key"));
 }
 
-fs::path usual_records(const fs::path& state) {
+fs::path default_log_folder(const fs::path& state) {
   if (user_state_home().empty()) return full_folder(state) / "records";
   const std::string name = secret_of(state, "records of " + full_folder(state).string());
   return user_state_home() / "libfrag/laboratories" / name.substr(0, 16);
@@ -65,7 +65,7 @@ fs::path records_of(const fs::path& state) {
   const Json stored = read_json(state / kLaboratoryFile);
   return stored.contains("records")
              ? fs::path(json_get<std::string>(stored, "records", kLaboratoryFile))
-             : usual_records(state);
+             : default_log_folder(state);
 }
 
 LaboratoryOptions::LaboratoryOptions(const Json& json)

@@ -24,7 +24,7 @@ struct LaboratoryOptions {
   bool asks_for_gpus = false;  // --device was given, and is not cpu
   std::filesystem::path certificate, key, grid;
   std::vector<std::filesystem::path> offers, programs;
-  std::filesystem::path records;          // the folder of the action log; empty: usual_records()
+  std::filesystem::path records;  // the folder of the action log; empty: default_log_folder()
   std::uint64_t quota = 0, min_free = 0;  // default bytes per project; bytes to keep free on disk
   std::uint64_t disk = 0;                 // most bytes of all projects together; 0: no limit
   double task_minutes = 0;
@@ -46,11 +46,12 @@ std::filesystem::path full_folder(const std::filesystem::path& path);
 // Derives a secret for `purpose` from the laboratory's key. It reveals no other purpose's secret.
 std::string secret_of(const std::filesystem::path& state, const std::string& purpose);
 
-// Returns the folder of the action log as the last start has recorded it, or else usual_records().
+// Returns the folder of the action log as the last start has recorded it, or else
+// default_log_folder().
 std::filesystem::path records_of(const std::filesystem::path& state);
 // Returns the default folder of the action log: below the user's XDG state folder, which a restore
 // does not reach, or in `state` for a user without a home. A copy of the laboratory at another path
 // gets another folder, so that trying out a backup does not act on the original.
-std::filesystem::path usual_records(const std::filesystem::path& state);
+std::filesystem::path default_log_folder(const std::filesystem::path& state);
 
 }  // namespace frag::workbench

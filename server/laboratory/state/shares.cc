@@ -28,8 +28,8 @@ Json wait_for_shares_of(const fs::path& folder) {
 
 }  // namespace
 
-std::optional<Json> Errands::run(const std::string& key, const std::function<Json()>& work,
-                                 std::chrono::milliseconds patience) {
+std::optional<Json> TimedCalls::run(const std::string& key, const std::function<Json()>& work,
+                                    std::chrono::milliseconds patience) {
   std::unique_lock lock(mutex_);
   auto& last = last_[key];
   if (!last.second.valid() || last.second.wait_until(last.first) == std::future_status::ready)
@@ -41,7 +41,8 @@ std::optional<Json> Errands::run(const std::string& key, const std::function<Jso
 }
 
 std::vector<fs::path> answering(std::vector<fs::path> folders, std::chrono::milliseconds patience) {
-  static Errands& looks = *new Errands;  // never destroyed, or the program's end would wait for it
+  static TimedCalls& looks =
+      *new TimedCalls;  // never destroyed, or the program's end would wait for it
   const auto hangs = [](const fs::path& folder, std::chrono::milliseconds time) {
     return !looks.run(folder, std::bind_front(wait_for_shares_of, folder), time);
   };

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Timeouts for network shares, on which a call may hang for ever. The server touches an offered
-// folder only after answering(), and threads that serve all projects wait for one only via Errands.
+// folder only after answering(), and threads that serve all projects wait for one only via
+// TimedCalls.
 #pragma once
 
 #include <chrono>
@@ -23,7 +24,7 @@ namespace frag::workbench {
 inline constexpr std::chrono::milliseconds kPatience{10'000}, kGlance{1000};
 
 // Runs calls that may hang on threads of their own. Thread-safe. The destructor waits for all.
-class Errands {
+class TimedCalls {
  public:
   // Starts `work` on a new thread, or joins the call with this `key` that still runs. Returns its
   // result or throws its error; nullopt once that call has run for `patience`.

@@ -119,7 +119,7 @@ LabelledFile link_field(const fs::path& folder, const std::string& name, const S
   return entry;
 }
 
-Json offer_to_join(const std::vector<std::string>& names) {
+Json propose_channel_files(const std::vector<std::string>& names) {
   constexpr std::uint64_t kTried = 8;
   constexpr const char* kRandomPart = "[0-9A-F-]{36}";  // MetaMorph's, which differs in every file
   for (const bool is_likely : {true, false}) {

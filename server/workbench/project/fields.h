@@ -27,6 +27,6 @@ LabelledFile link_field(const std::filesystem::path& folder, const std::string& 
 
 // Proposes to join files as channels if at least half of the sorted `names` fit; else null. Returns
 // the `marks` for `channel_files`, the number of `fields`, the `files` of one, and `is_likely`.
-Json offer_to_join(const std::vector<std::string>& names);
+Json propose_channel_files(const std::vector<std::string>& names);
 
 }  // namespace frag::workbench

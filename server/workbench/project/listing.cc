@@ -150,7 +150,7 @@ Json list_images(const fs::path& images, const Settings& settings) {
   list["files"] = walk.files;
   const Recipe recipe = settings.recipe();
   const std::vector<std::string> names = images_among(images, walk.files, recipe.exclude);
-  list["join"] = settings.keys.contains("channel_files") ? Json() : offer_to_join(names);
+  list["join"] = settings.keys.contains("channel_files") ? Json() : propose_channel_files(names);
   if (!recipe.channel_files.empty() && (!settings.own.empty() || list["problem"] != ""))
     explain_fields(names, recipe.channel_files, list["left_out"]);
   return list;

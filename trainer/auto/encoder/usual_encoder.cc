@@ -24,9 +24,9 @@ struct PinnedEncoder {
   std::string place() const { return std::string(name) + "@" + commit; }
 };
 
-constexpr PinnedEncoder kUsualEncoder{"facebook/dinov2-small",
-                                      "ed25f3a31f01632728cabb09d1542f84ab7b0056",
-                                      "9cd59fdc76de6b014a6b7c7cdf7e45fa"};
+constexpr PinnedEncoder kDefaultEncoder{"facebook/dinov2-small",
+                                        "ed25f3a31f01632728cabb09d1542f84ab7b0056",
+                                        "9cd59fdc76de6b014a6b7c7cdf7e45fa"};
 constexpr PinnedEncoder kEncoderOfMaps{"timm/resnet18.a1_in1k",
                                        "491b427b45c94c7fb0e78b5474cc919aff584bbf",
                                        "c88f7db97616cc1657366aba3bc62f0d"};
@@ -39,8 +39,8 @@ bool is_trouble_with_hub(const Error& error) {
 }  // namespace
 
 Pretrained read_usual_encoder(EncoderRequest& request) {
-  request.from = kUsualEncoder.place();
-  return kUsualEncoder.checked(read_encoder(request));
+  request.from = kDefaultEncoder.place();
+  return kDefaultEncoder.checked(read_encoder(request));
 }
 
 std::optional<Pretrained> read_encoder_of_maps(std::string& from, std::string& problem) {
@@ -58,7 +58,7 @@ std::optional<Pretrained> read_encoder_of_maps(std::string& from, std::string& p
 }
 
 Pretrained require_usual_weights(bool for_maps, std::string& from) {
-  const PinnedEncoder& usual = for_maps ? kEncoderOfMaps : kUsualEncoder;
+  const PinnedEncoder& usual = for_maps ? kEncoderOfMaps : kDefaultEncoder;
   try {
     from = usual.place();
     return usual.checked(read_pretrained(from));
@@ -78,13 +78,13 @@ Pretrained require_usual_weights(bool for_maps, std::string& from) {
 }
 
 std::filesystem::path download_encoder(const std::string& name) {
-  if (name == "images") return fetch_from_hub(kUsualEncoder.place());
+  if (name == "images") return fetch_from_hub(kDefaultEncoder.place());
   if (name == "maps") return fetch_from_hub(kEncoderOfMaps.place());
   if (is_hub_name(name)) return fetch_from_hub(name);
   throw Error(Errc::usage, "--download " + name + ": give images, maps or OWNER/NAME");
 }
 
-EncoderCosts usual_encoder_costs() {
+EncoderCosts default_encoder_costs() {
   constexpr std::int64_t kPatch = 14, kWidth = 384, kBlocks = 12, kDepths = 4;
   const auto operations = [](std::int64_t edge) {
     const std::int64_t tokens = edge * edge / (kPatch * kPatch) + 1;
@@ -151,7 +151,7 @@ std::unique_ptr<Encoder> open_encoder(EncoderRequest request, std::optional<Pret
                   "without an encoder, a classifier needs many more images. To bring it, "
                   "download config.json, preprocessor_config.json and model.safetensors "
                   "from https://huggingface.co/") +
-              kUsualEncoder.name +
+              kDefaultEncoder.name +
               " into a folder, and add <from FOLDER> <force>. The cause: "_spelled + error.what();
     return nullptr;
   }

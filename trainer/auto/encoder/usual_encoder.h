@@ -29,7 +29,7 @@ Pretrained require_usual_weights(bool for_maps, std::string& from);
 std::filesystem::path download_encoder(const std::string& name);
 
 // The costs of DINOv2-S with its default depths, known without reading its weights.
-EncoderCosts usual_encoder_costs();
+EncoderCosts default_encoder_costs();
 
 // An encoder's costs. The argument must outlive them, and only a Network gives `feature_count`.
 EncoderCosts costs_of(const ModelCard& card);

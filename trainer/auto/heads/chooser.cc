@@ -13,7 +13,7 @@
 namespace frag::trainer {
 namespace {
 
-constexpr double kUsualPenalty = 0.1;
+constexpr double kDefaultPenalty = 0.1;
 constexpr float kUsualFactor = 5;             // of ridge scores, if no item can be held out
 constexpr std::uint32_t kAttentionFolds = 4;  // it takes much longer than ridge regression
 constexpr std::size_t kEnoughTestedGroups = 300, kMostTestedItems = 2000;  // of many items
@@ -229,7 +229,7 @@ std::vector<Member> Chooser::members_for(const ScaleList& scales) const {
     if (set_.roles[scale] == ScaleRole::rotated) {
       members.front().rotated = true;
     } else {
-      members.push_back({.scale = scale, .penalty = kUsualPenalty});
+      members.push_back({.scale = scale, .penalty = kDefaultPenalty});
     }
   }
   return members;

@@ -197,7 +197,7 @@ class TaskOfImages final : public LearningTask {
       return decline("tuning would copy the slides, which stay in their place");
     Items items = image_items(from_);
     items.folds = folds_of_heads(items, request_.seed);
-    if (!can_be_measured(items) || !hold_back(items, request_.seed)) {
+    if (!can_be_measured(items) || !choose_held_out(items, request_.seed)) {
       return decline(
           "there are too few images or specimens to test a tuned encoder; that needs at least " +
           count_of(kLeastHeldBackImages, "image") + " of " +
@@ -208,12 +208,13 @@ class TaskOfImages final : public LearningTask {
       return has_enough_to_tune(fragments, items.all.size() - rows.size());
     };
     const FairTest fair(prepared_.history, catalog_);
-    std::optional<HeldBack> held = hold_back(items, request_.seed, [&](const ItemRows& rows) {
-      std::vector<std::uint32_t> tested;
-      for (const std::uint32_t row : rows) tested.push_back(items.all[row].sources.front());
-      return leaves_enough(rows) && fair.stays_fair(from_.sources, tested);
-    });
-    if (!held && hold_back(items, request_.seed, leaves_enough)) {
+    std::optional<HeldOutSplit> held =
+        choose_held_out(items, request_.seed, [&](const ItemRows& rows) {
+          std::vector<std::uint32_t> tested;
+          for (const std::uint32_t row : rows) tested.push_back(items.all[row].sources.front());
+          return leaves_enough(rows) && fair.stays_fair(from_.sources, tested);
+        });
+    if (!held && choose_held_out(items, request_.seed, leaves_enough)) {
       return decline(
           "too little of the random sample, or of the labels given without a prediction, would be "
           "left to test a tuned encoder");

@@ -160,7 +160,7 @@ Json OpenKeys::plan_classifier(const JobGround& ground, double seconds) {
                               .weights = {{"pooling", "class-mean"}},
                               .images = sources.size(),
                               .has_input = keys_.contains("input"),
-                              .may_mix = true,
+                              .allows_mixed_precision = true,
                               .workforce = ground.workforce,
                               .least_fragments = kLeastFragmentsOfJob};
   Json plan = keys_in(plan_training(budget, seconds, ""));
@@ -287,7 +287,7 @@ double OpenKeys::complete(Json& keys, const Json& plan, const JobGround& ground)
 
 void OpenKeys::fill(const JobGround& ground) {
   const Catalog& catalog = ground.access.catalog();
-  const double seconds = 60 * minutes_.value_or(kUsualMinutesOfJob) * ground.cores / 2;
+  const double seconds = 60 * minutes_.value_or(kDefaultMinutesOfJob) * ground.cores / 2;
   const bool has_maps = weights_ ? !weights_->transformer : catalog.has_masks();
   if (plans_network_ && !has_maps && !weights_ && natural_channels(catalog) > 3) {
     tell_note("DINOv2-S takes at most three channels, so the network begins with random weights");

@@ -32,8 +32,8 @@ Network encoder_for_sorting(const Unlabelled& images, const EncoderRequest& requ
 }
 
 // Without labels, nothing can be chosen, so these are the views that `auto` takes by default.
-std::vector<ViewScale> usual_scales(const Catalog& catalog, const Network& network, double seconds,
-                                    bool stated_input) {
+std::vector<ViewScale> default_scales(const Catalog& catalog, const Network& network,
+                                      double seconds, bool stated_input) {
   const Workload work{sizes_of({catalog, {}, sources_in(catalog, "")}), 2};
   const EncoderCosts costs = costs_of(network);
   const ViewBudget budget = plan_views(work, costs, seconds, {.input = stated_input});
@@ -66,7 +66,7 @@ FeatureSpace Sorter::lay_out(const LabellingRequest& request, double seconds) {
   }
   Network network = encoder_for_sorting(images_, request.encoder);
   const std::vector<ViewScale> scales =
-      usual_scales(dataset.catalog(), network, seconds, request.encoder.input.has_value());
+      default_scales(dataset.catalog(), network, seconds, request.encoder.input.has_value());
   if (request.encoder.precision == Precision::automatic && int8_is_faster(network.card()))
     tell_choice(try_eight_bits(network, dataset, items, scales.front()));
   FeatureKeeper keeper(network, home_under_layers(*images_.encoder, network));

@@ -52,7 +52,7 @@ class ObjectStage final : public UnetStage {
       : UnetStage(task), test_(task.images.classes(), task.images) {
     test_.set_target(task.target);
     if (continues_earlier()) return;
-    hold_back();
+    choose_held_out();
     measure_labels();
     choose_start(true);
   }
@@ -150,7 +150,7 @@ class TaskOfObjects final : public LearningTask {
     prepared_.from.catalog.require_objects();
     require_ground(prepared_.from.catalog.recipe().labels, images_.classes());
     tell_choice({"unit", "each object, also where they touch", "as <per> says"_spelled});
-    warn_of_unused({{"target_accuracy", request_.target_accuracy != kUsualTargetAccuracy},
+    warn_of_unused({{"target_accuracy", request_.target_accuracy != kDefaultTargetAccuracy},
                     {"input", request_.encoder.input.has_value()},
                     {"model", request_.encoder.model.has_value()},
                     {"pooling", !request_.encoder.pooling.empty()},
@@ -159,7 +159,7 @@ class TaskOfObjects final : public LearningTask {
     if (prepared_.grid != nullptr) prepared_.grid->expect_features(Precision::full);
     MapTask task = map_task_of(prepared_, images_);
     task.target = Target::object;
-    task.usual_seconds = kUsualSecondsOfObjects;
+    task.default_seconds = kDefaultSecondsOfObjects;
     task.least_groups = kGroupsToTestObjects;
     stage_.emplace(task);
     return true;

@@ -33,7 +33,7 @@ ModelCard card_of_pixels(const PixelTask& task, const std::string& model, const 
   record_training(card, catalog, trained);
   card.textures.reset();
   card.target = Target::pixel;
-  forget_tiles(card);
+  reset_tiling(card);
   return card;
 }
 

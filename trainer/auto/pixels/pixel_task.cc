@@ -128,7 +128,7 @@ class TaskOfPixels final : public LearningTask {
                                                        : "the images have masks or outlines"});
     if (request_.data.target != Target::pixel)
       ask_about_objects(request_.data.places.front(), catalog_.recipe().labels);
-    warn_of_unused({{"target_accuracy", request_.target_accuracy != kUsualTargetAccuracy}},
+    warn_of_unused({{"target_accuracy", request_.target_accuracy != kDefaultTargetAccuracy}},
                    "a classifier of pixels marks no answers to check");
     Grid* const grid = prepared_.grid;
     if (grid != nullptr) grid->expect_features(Precision::full);

@@ -121,7 +121,7 @@ inline constexpr std::int64_t kMostNodes = 16;
 inline constexpr double kShareOfTransfers = 0.1, kLeastRounds = 10;
 
 // The default time of a user's job, and the fewest fragments that it trains on in any time.
-inline constexpr double kUsualMinutesOfJob = 10;
+inline constexpr double kDefaultMinutesOfJob = 10;
 inline constexpr std::uint64_t kLeastFragmentsOfJob = 64;
 // The learning rate of a last layer that reads several depths. It has thousands of inputs, so at
 // the usual rate a few steps undo its first fit.
@@ -186,7 +186,7 @@ inline constexpr double kShareOfBorders = 0.02;
 // masks and strokes have little more to teach.
 inline constexpr double kLeastStepsOfMaps = 100, kPassesOfMasks = 200, kPassesOfStrokes = 30;
 // A U-Net of pixels trains at most this long unless the user has given time: about 1,000 steps.
-inline constexpr double kUsualSecondsOfMaps = 250;
+inline constexpr double kDefaultSecondsOfMaps = 250;
 // With this much time, accuracy outweighs speed, so maps average the upright and half-turned image.
 inline constexpr double kSecondsForHalfTurn = 900;
 // The share of a U-Net's steps before its test, and the factor of the learning rate after it.
@@ -197,7 +197,7 @@ inline constexpr double kShareOfWarmStart = 0.4;
 inline constexpr double kMostTestedPixels = 50e6, kMostDescribedPixels = 12e6;
 
 // A network of objects has no model before it, and trains for about 2,000 steps by default.
-inline constexpr double kUsualSecondsOfObjects = 500;
+inline constexpr double kDefaultSecondsOfObjects = 500;
 // With fewer groups, a network of objects is not tested. A held-out group is then often of a kind
 // that the others lack, so its score would say little about the final network.
 inline constexpr std::size_t kGroupsToTestObjects = 5;

@@ -23,8 +23,8 @@ struct AutoRequest {
   std::string split = {};     // the splits to learn from; empty: all but test
   bool from_scratch = false;  // without an encoder
   bool frozen = false;        // no encoder or network is trained
-  double target_accuracy = kUsualTargetAccuracy;  // of the answers that need no check
-  bool natural_frequencies = false;               // expect classes as frequent as in training
+  double target_accuracy = kDefaultTargetAccuracy;  // of the answers that need no check
+  bool natural_frequencies = false;                 // expect classes as frequent as in training
   bool has_time = false;  // the user has given `minutes` or a grid, so tuning may take all of it
   std::filesystem::path invitation = {};  // to the grid that computes; empty: none
   std::filesystem::path history = {};     // of the labels; empty: it is unknown

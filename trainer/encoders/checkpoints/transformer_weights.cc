@@ -112,7 +112,7 @@ void join_projections(Tensors& tensors, const std::string& attention, std::int64
 }
 
 // A head has 64 numbers, except in the huge and giant models.
-std::int64_t usual_heads(std::int64_t width) {
+std::int64_t default_heads(std::int64_t width) {
   constexpr std::int64_t kWithSixteen[] = {1152, 1280, 1408, 1664};
   return std::ranges::contains(kWithSixteen, width) ? 16 : std::max<std::int64_t>(1, width / 64);
 }
@@ -156,7 +156,7 @@ TransformerShape shape_of(Tensors& tensors, const TransformerSettings& stated) {
   TransformerShape shape{.patch = patches[2], .width = patches[0], .depth = 0};
   if (tokens_in(tensors, "cls_token", shape.width) != 1) refuse("it has several class tokens");
   while (tensors.contains("blocks." + std::to_string(shape.depth) + ".norm1.weight")) ++shape.depth;
-  shape.heads = stated.heads.value_or(usual_heads(shape.width));
+  shape.heads = stated.heads.value_or(default_heads(shape.width));
   shape.hidden = needed(tensors, "blocks.0.mlp.fc2.weight", 2).shape[1];
   shape.swiglu = needed(tensors, "blocks.0.mlp.fc1.weight", 2).shape[0] == 2 * shape.hidden;
   shape.layer_scale = tensors.contains("blocks.0.ls1.gamma");

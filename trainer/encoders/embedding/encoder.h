@@ -19,7 +19,7 @@ struct EncoderRequest {
   std::optional<std::int64_t> input = {};  // pixels; default: that of the weights, or the model's
   std::string pooling = {};                // default: that of the weights
   Precision precision = Precision::automatic;
-  std::string features = {};  // folder; default: usual_features_folder()
+  std::string features = {};  // folder; default: default_features_folder()
   bool joins_mean = false;    // published transformers default to TokenPooling::class_and_mean
   std::string depths = {};    // as named_depths() takes them; empty: the default of the command
 };

@@ -65,7 +65,7 @@ FeatureKeeper::FeatureKeeper(Network& network, const std::optional<FeatureHome>&
     // The times of files come from a coarser clock.
     : network_(network), home_(home), began_(std::chrono::system_clock::now() - kBetweenWrites) {
   if (!home) return;
-  const std::string root = home->root.empty() ? usual_features_folder().string() : home->root;
+  const std::string root = home->root.empty() ? default_features_folder().string() : home->root;
   if (home->root.empty()) limit_ = feature_cache_limit();
   const std::int64_t width = network.feature_count();
   with_store([&] {
@@ -85,7 +85,7 @@ FeatureKeeper::~FeatureKeeper() {
 }
 
 std::vector<float> FeatureKeeper::of_fragments(const FragmentSet& set, const Catalog& catalog) {
-  std::vector<FeaturePlace> places(set.size());
+  std::vector<FeatureKey> places(set.size());
   std::ranges::transform(set.ids(), places.begin(), FragmentPlaces(catalog));
   return rows_at(set, places, &Network::features);
 }
@@ -98,15 +98,14 @@ std::vector<float> FeatureKeeper::of_views(const FragmentSet& set, const std::st
   if (const std::lock_guard lock(mutex_); store_)
     with_store([&] { rows = kept_by_pixels(store_->folder(), set); });
   if (!rows.empty()) return rows;
-  std::vector<FeaturePlace> places;
+  std::vector<FeatureKey> places;
   for (const std::uint64_t number : numbers)
     places.push_back({series, static_cast<std::int64_t>(number), marks});
   return rows_at(set, places, &Network::view_features);
 }
 
 std::vector<float> FeatureKeeper::rows_at(const FragmentSet& set,
-                                          const std::vector<FeaturePlace>& places,
-                                          Compute compute) {
+                                          const std::vector<FeatureKey>& places, Compute compute) {
   const auto width = static_cast<std::size_t>(network_.feature_count());
   std::vector<float> rows(set.size() * width);
   std::vector<std::uint32_t> missing;
@@ -135,13 +134,13 @@ std::vector<float> FeatureKeeper::rows_at(const FragmentSet& set,
   return rows;
 }
 
-bool FeatureKeeper::has(const FeaturePlace& place) {
+bool FeatureKeeper::has(const FeatureKey& place) {
   bool is_kept = false;
   if (store_) with_store([&] { is_kept = !store_->find(place).empty(); });
   return is_kept;
 }
 
-void FeatureKeeper::keep(const std::vector<FeaturePlace>& places, std::span<const float> rows) {
+void FeatureKeeper::keep(const std::vector<FeatureKey>& places, std::span<const float> rows) {
   if (!store_) {
     throw Error(
         Errc::io,
@@ -159,7 +158,7 @@ void FeatureKeeper::keep(const std::vector<FeaturePlace>& places, std::span<cons
 void FeatureKeeper::finish() {
   if (store_) with_store([&] { store_->flush(); });
   if (!store_ || !home_->root.empty() || computed_ == 0) return;
-  if (const std::uint64_t removed = trim_features(usual_features_folder(), limit_, began_)) {
+  if (const std::uint64_t removed = trim_features(default_features_folder(), limit_, began_)) {
     tell_status("the cache of features was over " + format_bytes(limit_) + ", so the oldest " +
                 format_bytes(removed) +
                 " were removed; <features> names a folder without a limit"_spelled);

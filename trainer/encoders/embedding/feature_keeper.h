@@ -18,7 +18,7 @@ namespace frag::trainer {
 
 // Where a network's features are kept.
 struct FeatureHome {
-  std::string root;       // empty: usual_features_folder(), which has a size limit
+  std::string root;       // empty: default_features_folder(), which has a size limit
   Json facts;             // all that decides the features, apart from the pixels
   std::string name;       // the encoder's name, for display
   Json twin{};            // the facts of another folder with equal features; null: none
@@ -44,12 +44,12 @@ class FeatureKeeper {
   // Errors as Network::features(); Errc::io if the home is required.
   std::vector<float> of_fragments(const FragmentSet& set, const Catalog& catalog);
   // The features of one image's views as [size, features], cached under `series`, `numbers` and
-  // `marks` as in a FeaturePlace. With an empty `series`, they are computed but not cached.
+  // `marks` as in a FeatureKey. With an empty `series`, they are computed but not cached.
   std::vector<float> of_views(const FragmentSet& set, const std::string& series,
                               const std::string& marks, std::span<const std::uint64_t> numbers);
   // Look up and store features that another machine computes. keep() throws Errc::io on failure.
-  bool has(const FeaturePlace& place);
-  void keep(const std::vector<FeaturePlace>& places, std::span<const float> rows);
+  bool has(const FeatureKey& place);
+  void keep(const std::vector<FeatureKey>& places, std::span<const float> rows);
 
   // Writes the unsaved features, and trims the default folder to its size limit.
   void finish();
@@ -60,7 +60,7 @@ class FeatureKeeper {
 
  private:
   using Compute = std::vector<float> (Network::*)(const FragmentSet&);
-  std::vector<float> rows_at(const FragmentSet& set, const std::vector<FeaturePlace>& places,
+  std::vector<float> rows_at(const FragmentSet& set, const std::vector<FeatureKey>& places,
                              Compute compute);
   template <class Work>
   void with_store(const Work& work);

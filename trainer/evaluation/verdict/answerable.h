@@ -10,7 +10,7 @@
 namespace frag::trainer {
 
 struct Answerable {
-  double target_accuracy = kUsualTargetAccuracy;
+  double target_accuracy = kDefaultTargetAccuracy;
   double share = 0;                           // of the items that need no check
   std::optional<double> least_probability{};  // check answers below it; absent if `share` is 0
 };

@@ -326,7 +326,7 @@ std::optional<Estimate> brightness_baseline(const Trial& trial) {
   return estimate_accuracy(trial, predicted, true);
 }
 
-void warn_of_giveaways(const Trial& trial, Verdict& verdict) {
+void warn_of_confounders(const Trial& trial, Verdict& verdict) {
   const std::vector<Giveaway> found = giveaways_in(trial, verdict);
   if (found.empty()) return;
   VerdictWarning& warning = verdict.warnings.emplace_back(found.front().warning);

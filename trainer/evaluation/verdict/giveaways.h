@@ -17,6 +17,6 @@ std::optional<Estimate> brightness_baseline(const Trial& trial);
 // Adds one warning for all marks, margins, columns, sizes, formats and colours that predict the
 // class, since they have one cause: the classes were imaged differently. `verdict` must already
 // have its classes, accuracy and baseline.
-void warn_of_giveaways(const Trial& trial, Verdict& verdict);
+void warn_of_confounders(const Trial& trial, Verdict& verdict);
 
 }  // namespace frag::trainer

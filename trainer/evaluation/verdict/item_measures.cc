@@ -164,7 +164,7 @@ void measure(const Trial& trial, Verdict& verdict) {
   verdict.baseline = trial.baseline.empty()
                          ? brightness_baseline(counted)
                          : estimate_accuracy(counted, counted.baseline, verdict.cross_validated);
-  warn_of_giveaways(trial, verdict);
+  warn_of_confounders(trial, verdict);
 }
 
 std::optional<Rating> score(const Verdict& verdict) {

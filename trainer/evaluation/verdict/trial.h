@@ -16,7 +16,7 @@
 
 namespace frag::trainer {
 
-inline constexpr double kUsualTargetAccuracy = 0.95;
+inline constexpr double kDefaultTargetAccuracy = 0.95;
 
 // A column of the table of labels that is neither path, class nor group.
 struct Column {
@@ -97,8 +97,8 @@ struct Trial {
   std::vector<std::string> places;
   std::vector<std::string> group_names;  // by the numbers in `groups`; the last ones may be missing
 
-  double target_accuracy = kUsualTargetAccuracy;  // of the answers that need no check
-  bool is_foreign = false;                        // far too many items are unlike those in training
+  double target_accuracy = kDefaultTargetAccuracy;  // of the answers that need no check
+  bool is_foreign = false;  // far too many items are unlike those in training
   // The area fraction of each class in the constant guess that maps are compared with. Empty: each
   // image gets the mean of the other groups.
   std::vector<double> guessed_shares;

@@ -17,7 +17,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr double kUsualRidgeTemperature = 0.2;  // if nothing can be held out
+constexpr double kDefaultRidgeTemperature = 0.2;  // if nothing can be held out
 
 std::vector<std::string> warnings_of_classes(const SiteTask& task,
                                              const std::vector<std::int64_t>& counts) {
@@ -85,8 +85,9 @@ class RoundFiles {
 
 }  // namespace
 
-JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string& encoder) {
-  const Moments moments(task.moments, asker.ask(question_of({}, task), {encoder}).numbers);
+JointModel by_one_exchange(LeadClient& lead_client, const SiteTask& task,
+                           const std::string& encoder) {
+  const Moments moments(task.moments, lead_client.ask(question_of({}, task), {encoder}).numbers);
   const std::vector<std::string> warnings = warnings_of_classes(task, moments.counts());
   const SummedRidge ridge = fit_summed_ridge(moments, task.ridge);
 
@@ -96,10 +97,11 @@ JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string
   for (const std::size_t scale : ridge.scales) card.views.scales.push_back(all[scale]);
   tell_ridge(ridge, card.views, task);
 
-  Total test = asker.ask(question_of({.step = SiteStep::test, .counts = moments.counts()}, task),
-                         {encoder, bytes_of_heads(ridge.without_fold)});
+  Total test =
+      lead_client.ask(question_of({.step = SiteStep::test, .counts = moments.counts()}, task),
+                      {encoder, bytes_of_heads(ridge.without_fold)});
   card.temperature =
-      temperature_of_tally(test.numbers, task.classes.size()).value_or(kUsualRidgeTemperature);
+      temperature_of_tally(test.numbers, task.classes.size()).value_or(kDefaultRidgeTemperature);
   Classifier classifier{Network(std::move(card), weights, "the encoder")};
   if (ridge.last_depth_only) {
     const std::int64_t last = classifier.card().depths.back();
@@ -111,7 +113,7 @@ JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string
   return {std::move(classifier), std::move(test), warnings};
 }
 
-JointModel by_rounds(Asker& asker, const SiteTask& task, const std::string& first,
+JointModel by_rounds(LeadClient& lead_client, const SiteTask& task, const std::string& first,
                      const fs::path& progress) {
   const rounds::JobSpec& job = task.in_rounds.value();
   tell_choice({"rounds",
@@ -123,11 +125,11 @@ JointModel by_rounds(Asker& asker, const SiteTask& task, const std::string& firs
   for (std::int64_t round = closed + 1; round <= job.rounds; ++round) {
     const rounds::WeightsFile start = rounds::parse_weights(read_file(files.weights(round - 1)));
     const Total total =
-        asker.ask(question_of({.step = SiteStep::round, .round = round}, task), {start.file});
+        lead_client.ask(question_of({.step = SiteStep::round, .round = round}, task), {start.file});
     files.close(job, round, mean_change(rounds::read_weights(start), total.numbers));
   }
   const rounds::WeightsFile last = rounds::parse_weights(read_file(files.weights(job.rounds)));
-  Total test = asker.ask(question_of({.step = SiteStep::test}, task), {first, last.file});
+  Total test = lead_client.ask(question_of({.step = SiteStep::test}, task), {first, last.file});
   Network network(last, "the joint weights");
   network.set_temperature(temperature_of_tally(test.numbers, task.classes.size()).value_or(1));
   return {{std::move(network)}, std::move(test)};

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "trainer/distributed/client/sites/asker.h"
+#include "trainer/distributed/client/sites/lead_client.h"
 #include "trainer/federated/site_task.h"
 #include "trainer/model/classifier.h"
 
@@ -21,11 +21,12 @@ struct JointModel {
 
 // Fits ridge heads on `encoder` (safetensors) from the sites' summed features, and has the sites
 // test them. Errc::bad_input if the sites have fewer than two classes.
-JointModel by_one_exchange(Asker& asker, const SiteTask& task, const std::string& encoder);
+JointModel by_one_exchange(LeadClient& lead_client, const SiteTask& task,
+                           const std::string& encoder);
 
 // Trains from the weights `first` with one sum of changes per round, and has the sites test the
 // result. Keeps the newest weights and the rule's state in the folder `progress`.
-JointModel by_rounds(Asker& asker, const SiteTask& task, const std::string& first,
+JointModel by_rounds(LeadClient& lead_client, const SiteTask& task, const std::string& first,
                      const std::filesystem::path& progress);
 
 }  // namespace frag::trainer

@@ -166,7 +166,8 @@ Json lead_sites(const LeadRequest& request) {
   if (task.in_rounds) {
     for (const std::string& warning : learning_warnings(*task.in_rounds)) tell_warning(warning);
   }
-  Asker asker(link, {folder.id(), study.name, study.terms, to_json(task)}, request.force);
+  LeadClient lead_client(link, {folder.id(), study.name, study.terms, to_json(task)},
+                         request.force);
   folder.mark_submitted(study.terms);
   if (!study.terms.secure)
     tell_note("the centre can read each site's own sums, so sites join only with --allow-plain");
@@ -174,9 +175,9 @@ Json lead_sites(const LeadRequest& request) {
                "each needs " + format_count(study.terms.quorum) + " of " +
                    count_of(study.terms.sites.size(), "site")});
   if (!task.in_rounds) tell_choice(choice_of_depths(study, first));
-  const JointModel model = task.in_rounds ? by_rounds(asker, task, first, folder.progress())
-                                          : by_one_exchange(asker, task, first);
-  Json status = asker.status();
+  const JointModel model = task.in_rounds ? by_rounds(lead_client, task, first, folder.progress())
+                                          : by_one_exchange(lead_client, task, first);
+  Json status = lead_client.status();
   status["state"] = "finished";
   const SitesResult result =
       result_of(study, model, std::move(status), doubt_about_start(study, first));
@@ -188,7 +189,7 @@ Json lead_sites(const LeadRequest& request) {
   const std::string weights = model.classifier.weights(figures_of(result.verdict));
   write_file_atomic(request.model / kModelWeights, weights);
   mark_finished(request.model);
-  asker.end(weights, format_verdict(result.verdict));
+  lead_client.end(weights, format_verdict(result.verdict));
   remove_tree(folder.progress());
   return record;
 }

@@ -16,8 +16,8 @@
 #include "libfrag/secure_aggregation/refusal.h"
 #include "libfrag/weights/model_weights.h"
 #include "trainer/data/input_match.h"
-#include "trainer/distributed/client/sites/attendant.h"
-#include "trainer/distributed/client/sites/pulse.h"
+#include "trainer/distributed/client/sites/heartbeat.h"
+#include "trainer/distributed/client/sites/site_client.h"
 #include "trainer/evaluation/verdict/wording.h"
 #include "trainer/federated/site/leaving.h"
 #include "trainer/federated/site/site_work.h"
@@ -113,7 +113,7 @@ class SiteRun {
     const sums::Outcome outcome = turn.outcome ? *turn.outcome : attend(job);
     participant_.forget_secrets();
     write_output(request_.output,
-                 patient_with(link_).persist([&] { return link_.file(outcome.file); }));
+                 unattended_retry_policy(link_).persist([&] { return link_.file(outcome.file); }));
     write_file_atomic(ended, job.id);
     record_["job"] = job.name;
     record_["score"] = to_json(score_);
@@ -171,7 +171,7 @@ class SiteRun {
 
   sums::Outcome attend(const sums::Job& job) {
     try {
-      const std::jthread pulse = start_pulse(invitation_);
+      const std::jthread pulse = start_heartbeat(invitation_);
       require_consent(job);
       prepare(job);
       require_same_images(job);
@@ -186,13 +186,13 @@ class SiteRun {
           .features = request_.features};
       const std::unique_ptr<SiteWork> work =
           task_.in_rounds ? rounds_work(scene) : exchange_work(scene);
-      return Attendant(link_, participant_, job,
-                       [&](const sums::Question& question) {
-                         require_no_withdrawal(scene.data);
-                         Contribution made = contribute(*work, scene.data, question, job);
-                         require_no_withdrawal(scene.data);
-                         return made;
-                       })
+      return SiteClient(link_, participant_, job,
+                        [&](const sums::Question& question) {
+                          require_no_withdrawal(scene.data);
+                          Contribution made = contribute(*work, scene.data, question, job);
+                          require_no_withdrawal(scene.data);
+                          return made;
+                        })
           .run();
     } catch (const Error& error) {
       if (error.code() != Errc::partial) decline(link_, error);

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "trainer/model/parts/even_area.h"
+#include "trainer/model/parts/uniform_area.h"
 #include "trainer/model/pixels/pixel_parcels.h"
 #include "trainer/prediction/objects/separation.h"
 
@@ -12,7 +12,7 @@ namespace frag::trainer {
 namespace {
 
 // In pixels of the input. An even tile must also be even this far around it.
-constexpr std::int64_t kSpeck = EvenArea::kEdgeOfSpeck;
+constexpr std::int64_t kSpeck = UniformArea::kEdgeOfSpeck;
 
 // To look at more specks in a tile would save too little of its time.
 std::size_t most_specks(const PixelClassifier& classifier) {
@@ -21,7 +21,7 @@ std::size_t most_specks(const PixelClassifier& classifier) {
 
 struct EvenTile {
   BoxToMap tile;
-  std::vector<EvenArea::Spot> specks;
+  std::vector<UniformArea::Spot> specks;
   std::optional<MappedSample> patch{};  // around those specks that have another class
 };
 
@@ -31,7 +31,7 @@ class EvenTiles {
       : classifier_(classifier), input_(input), wanted_(wanted) {}
 
   ComputedPart pass_over(std::vector<BoxToMap>& tiles) {
-    EvenArea area(classifier_.card, kSpeck);
+    UniformArea area(classifier_.card, kSpeck);
     std::vector<EvenTile> even;
     std::vector<BoxToMap> others;
     for (const BoxToMap& tile : tiles) {
@@ -46,7 +46,7 @@ class EvenTiles {
     // A network computes all that lies between the other tiles anyway.
     if (classifier_.network && !others.empty() && box_of_all(others) == box_of_all(tiles))
       return {};
-    for (const EvenArea::Spot& spot : area.samples()) {
+    for (const UniformArea::Spot& spot : area.samples()) {
       if (!is_ground(samples_.emplace_back(sample_at(spot, 2 * kSpeck)))) return {};
     }
     if (!samples_.empty() && !samples_.front().depths.empty() &&
@@ -63,22 +63,22 @@ class EvenTiles {
  private:
   char ground() const { return static_cast<char>(*samples_.front().classes.row(0)); }
 
-  Box square_of(const EvenArea::Spot& spot, std::int64_t edge) const {
+  Box square_of(const UniformArea::Spot& spot, std::int64_t edge) const {
     const Box point{input_.known.x + spot.x * shrink_, input_.known.y + spot.y * shrink_, 1, 1};
     return common_part(square_at(classifier_, point, edge), known_);
   }
 
-  MappedSample sample_at(const EvenArea::Spot& spot, std::int64_t edge) const {
+  MappedSample sample_at(const UniformArea::Spot& spot, std::int64_t edge) const {
     return map_sample(classifier_, input_, square_of(spot, edge), wanted_, edge / 2);
   }
 
   // A network is slow on a tiny input, so it sees the specks below each other, each with a margin.
-  MappedRegion map_together(Network& network, const std::vector<EvenArea::Spot>& specks) const {
+  MappedRegion map_together(Network& network, const std::vector<UniformArea::Spot>& specks) const {
     const Image& all = input_.pixels;
     const Box extent{0, 0, all.width(), all.height()};
     const MapInput shrunk{all.clone(), extent, extent};
     std::string strip;
-    for (const EvenArea::Spot& one : specks)
+    for (const UniformArea::Spot& one : specks)
       strip +=
           mirrored_part(PixelWindow(shrunk), widened({one.x, one.y, kSpeck, kSpeck}, kSpeck / 2))
               .packed();
@@ -100,13 +100,13 @@ class EvenTiles {
   bool look_at_specks(EvenTile& even) const {
     constexpr double kLargestPatch = 0.4;
     if (!classifier_.network || even.specks.empty())
-      return std::ranges::all_of(even.specks, [this](const EvenArea::Spot& one) {
+      return std::ranges::all_of(even.specks, [this](const UniformArea::Spot& one) {
         return is_ground(sample_at(one, kSpeck));
       });
     const MappedRegion strip = map_together(*classifier_.network, even.specks);
     std::optional<Box> patch;
     std::int64_t top = kSpeck / 2;
-    for (const EvenArea::Spot& speck : even.specks) {
+    for (const UniformArea::Spot& speck : even.specks) {
       const Box place = pixels_of_cells({kSpeck / 2, top, kSpeck, kSpeck}, shrink_);
       top += 2 * kSpeck;
       if (is_ground({strip.tile(place, 0, false), place})) continue;
@@ -166,8 +166,8 @@ class EvenTiles {
 
 }  // namespace
 
-ComputedPart pass_over_even(PixelClassifier& classifier, const MapInput& input,
-                            const PixelsWanted& wanted, std::vector<BoxToMap>& tiles) {
+ComputedPart skip_uniform_tiles(PixelClassifier& classifier, const MapInput& input,
+                                const PixelsWanted& wanted, std::vector<BoxToMap>& tiles) {
   return EvenTiles(classifier, input, wanted).pass_over(tiles);
 }
 

@@ -12,7 +12,7 @@ namespace frag::trainer {
 
 // Maps uniform tiles from samples, removes them from `tiles`, and returns their result, whose head
 // counts their pixels as "passed". `input` is read_input() of all tiles. Threads as map_boxes().
-ComputedPart pass_over_even(PixelClassifier& classifier, const MapInput& input,
-                            const PixelsWanted& wanted, std::vector<BoxToMap>& tiles);
+ComputedPart skip_uniform_tiles(PixelClassifier& classifier, const MapInput& input,
+                                const PixelsWanted& wanted, std::vector<BoxToMap>& tiles);
 
 }  // namespace frag::trainer

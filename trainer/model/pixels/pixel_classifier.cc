@@ -212,7 +212,7 @@ std::string PixelClassifier::weights() const {
 
 PixelClassifier pixel_classifier_of(Network network) {
   PixelClassifier made{.card = network.card(), .labels = network.card().labels};
-  forget_tiles(made.card);
+  reset_tiling(made.card);
   made.network = std::move(network);
   return made;
 }

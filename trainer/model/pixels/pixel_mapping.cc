@@ -7,7 +7,7 @@
 
 #include "libfrag/base/option_names.h"
 #include "libfrag/base/scattered.h"
-#include "trainer/model/parts/even_area.h"
+#include "trainer/model/parts/uniform_area.h"
 #include "trainer/model/pixels/class_looks.h"
 #include "trainer/model/pixels/even_tiles.h"
 #include "trainer/model/pixels/pixel_parcels.h"
@@ -109,7 +109,7 @@ ComputedPart PixelMapping::compute(std::size_t part, Parcel* parcel) const {
   const bool may_pass =
       scope_.passes_over && image_.width * image_.height >= kLeastPixelsToPassOver;
   ComputedPart result =
-      may_pass ? pass_over_even(classifier_, input, wanted_, tiles) : ComputedPart();
+      may_pass ? skip_uniform_tiles(classifier_, input, wanted_, tiles) : ComputedPart();
   if (tiles.empty()) return result;
   input = narrowed(classifier_, input, box_of_all(tiles));
   if (parcel == nullptr) {

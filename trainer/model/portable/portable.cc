@@ -192,7 +192,7 @@ at::Tensor expected_map_of_tiles(Classifier& classifier, const Picture& picture,
 
 Portable portable_map_of_tiles(Classifier& classifier, const Recipe& recipe,
                                const PortableRequest& request) {
-  constexpr std::int64_t kUsualTile = 512, kMostPerEdge = 4;
+  constexpr std::int64_t kDefaultTile = 512, kMostPerEdge = 4;
   const std::int64_t edge = portable::edge_of_mapped_tiles(classifier.card());
   if (edge == 0) {
     throw Error(Errc::bad_input,
@@ -202,7 +202,7 @@ Portable portable_map_of_tiles(Classifier& classifier, const Recipe& recipe,
   const std::int64_t tile =
       classifier.card().views.of_tiles
           ? edge
-          : edge * std::clamp<std::int64_t>(kUsualTile / edge, 1, kMostPerEdge);
+          : edge * std::clamp<std::int64_t>(kDefaultTile / edge, 1, kMostPerEdge);
   const PortableInput input = input_for(classifier.card(), recipe, request, tile);
   return write_graph(
       {classifier.card(), recipe, input,

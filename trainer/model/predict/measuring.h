@@ -22,7 +22,7 @@ struct EvaluationRequest {
   int views = 1;        // of each fragment, as in Network::probabilities
   bool as_cut = false;  // use the dataset's fragments, even if training cut them otherwise
   std::optional<Precision> precision = {};
-  double target_accuracy = kUsualTargetAccuracy;  // as in Trial
+  double target_accuracy = kDefaultTargetAccuracy;  // as in Trial
 };
 
 struct Measurement : Evaluation {

@@ -16,7 +16,7 @@
 #include "trainer/data/texture.h"
 #include "trainer/data/views.h"
 #include "trainer/evaluation/metrics/probabilities.h"
-#include "trainer/model/parts/even_area.h"
+#include "trainer/model/parts/uniform_area.h"
 #include "trainer/prediction/input/region.h"
 
 namespace frag::trainer {
@@ -110,7 +110,7 @@ void add_features(std::span<const float> rows, std::size_t count, std::size_t sc
 
 }  // namespace
 
-std::int64_t usual_tile(const ModelCard& card, const Picture& picture) {
+std::int64_t default_tile(const ModelCard& card, const Picture& picture) {
   const double size = picture.footprint.value_or(Footprint()).micrometres_per_pixel;
   if (!card.views.of_tiles || !card.pixel_sizes || size <= 0) return 0;
   const std::int64_t tile =
@@ -238,12 +238,12 @@ FragmentSet Viewing::render(const Part& part, std::span<const std::uint64_t> vie
 
 // Removes the views that it passes over from the set.
 void Viewing::pass_over(const Part& part, FragmentSet& set, ComputedPart& result) const {
-  EvenArea area(card_, set.shape().edge);
+  UniformArea area(card_, set.shape().edge);
   std::vector<std::uint32_t> even, others, sampled;
   for (std::uint32_t i = 0; i < set.size(); ++i)
     (area.add(i, set.image(i), {0, 0, set.shape().edge, set.shape().edge}) ? even : others)
         .push_back(i);
-  for (const EvenArea::Spot& spot : area.samples())
+  for (const UniformArea::Spot& spot : area.samples())
     sampled.push_back(static_cast<std::uint32_t>(spot.piece));
   std::vector<std::int32_t> places(set.size(), kComputedView);
   if (even.size() > 2 * sampled.size()) {

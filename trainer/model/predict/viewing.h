@@ -83,6 +83,6 @@ class Viewing final : public ImageParts {
 
 // Returns the default for ViewingWanted::tile: the training tiles' edge in this image's pixels, if
 // the model learned from tiles, both pixel sizes are known and the image holds several. Else 0.
-std::int64_t usual_tile(const ModelCard& card, const Picture& picture);
+std::int64_t default_tile(const ModelCard& card, const Picture& picture);
 
 }  // namespace frag::trainer

@@ -97,7 +97,7 @@ bool can_pool_by_three(const at::Tensor& x) {
          x.size(2) % 2 == 0 && x.size(3) % 2 == 0;
 }
 
-at::Tensor enlarged_beside(const at::Tensor& x, const at::Tensor& beside) {
+at::Tensor upsample_and_concat(const at::Tensor& x, const at::Tensor& beside) {
   TORCH_CHECK(beside.size(0) == x.size(0) && beside.size(2) == 2 * x.size(2) &&
                   beside.size(3) == 2 * x.size(3),
               "the maps beside must be twice as large");

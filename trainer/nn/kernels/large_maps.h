@@ -18,7 +18,7 @@ using PackedStep = std::function<at::Tensor(const at::Tensor& x, const at::Tenso
 PackedStep packed_step(Convolution convolution, at::ScalarType type);
 
 // Upsamples `x` bilinearly by 2 and appends the channels of `beside`, as in a U-Net. Has gradients.
-at::Tensor enlarged_beside(const at::Tensor& x, const at::Tensor& beside);
+at::Tensor upsample_and_concat(const at::Tensor& x, const at::Tensor& beside);
 
 // ResNet's max pooling (3x3, stride 2, padding 1) for inference on the CPU, and whether `x` suits
 // it. On large maps, the poolings of oneDNN and LibTorch take four times as long.

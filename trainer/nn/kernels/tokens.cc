@@ -63,7 +63,7 @@ at::Tensor PackedLinear::operator()(const at::Tensor& x, const at::Tensor& added
   return y;
 }
 
-void PackedLinear::round_weights() {
+void PackedLinear::quantise_weights() {
   const std::int64_t out = layer_.weight.size(0), in = layer_.weight.size(1);
   TORCH_CHECK(fits_loops(in) && fits_loops(out) && layer_.activation == Activation::none);
   const Convolution whole{.weight = at::empty(layer_.weight.sizes(), at::kChar),
@@ -72,7 +72,7 @@ void PackedLinear::round_weights() {
   for_rows(layer_.weight.flatten(1).contiguous(),
            [&](std::int64_t i, const float* row, float* room) {
              std::int8_t* const bytes = whole.weight.data_ptr<std::int8_t>() + i * in;
-             weight_steps_.data_ptr<float>()[i] = vectors::round_weights(row, in, room, bytes);
+             weight_steps_.data_ptr<float>()[i] = vectors::quantise_weights(row, in, room, bytes);
              whole.bias.data_ptr<float>()[i] =
                  static_cast<float>(-vectors::kZeroByte * std::accumulate(bytes, bytes + in, 0));
            });
@@ -88,13 +88,13 @@ at::Tensor PackedLinear::multiply(const at::Tensor& x, const at::Tensor& added) 
 }
 
 at::Tensor PackedLinear::multiply_rounded(const at::Tensor& x, const at::Tensor& added) {
-  std::call_once(rounding_, &PackedLinear::round_weights, this);
+  std::call_once(rounding_, &PackedLinear::quantise_weights, this);
   const std::int64_t in = x.size(2), out = weight_steps_.size(0);
   const at::Tensor rounded = at::empty(x.sizes(), at::kByte);
   auto* const bytes = rounded.data_ptr<std::uint8_t>();
   std::vector<float> token_steps(x.numel() / in);
   for_rows(x.contiguous(), [&](std::int64_t i, const float* row, float* room) {
-    token_steps[i] = vectors::round_token(row, in, room, bytes + i * in);
+    token_steps[i] = vectors::quantise_token(row, in, room, bytes + i * in);
   });
 
   at::Tensor y = multiply(rounded);

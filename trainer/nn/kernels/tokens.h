@@ -25,7 +25,7 @@ class PackedLinear {
   at::Tensor operator()(const at::Tensor& x, const at::Tensor& added = {});
 
  private:
-  void round_weights();
+  void quantise_weights();
   at::Tensor multiply(const at::Tensor& x, const at::Tensor& added = {});
   at::Tensor multiply_rounded(const at::Tensor& x, const at::Tensor& added);
 

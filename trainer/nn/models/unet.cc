@@ -98,7 +98,7 @@ class Unet : public Model {
       y = up_[i]->forward(x.is_meta() ? at::empty({y.size(0), y.size(1) + beside.size(1),
                                                    beside.size(2), beside.size(3)},
                                                   x.options())
-                                      : kernels::enlarged_beside(y, beside));
+                                      : kernels::upsample_and_concat(y, beside));
     }
     return planes_of_places(head_->forward(y));
   }

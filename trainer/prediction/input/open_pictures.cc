@@ -404,7 +404,7 @@ std::unique_ptr<PictureSource> open_folder(const fs::path& folder, PictureRules 
   }
   if (rules.recipe.channel_files.empty()) {
     const std::vector<std::string> all = images;
-    remove_by_products(folder, images);
+    remove_byproducts(folder, images);
     for (const std::string& name : all) {
       if (!std::ranges::binary_search(images, name))
         ignored.emplace_back(printable(shown(name)), kOfByProduct);

@@ -267,7 +267,7 @@ std::vector<SkippedImage> PredictReader::ignored() const {
   return all;
 }
 
-void PredictReader::read(KeptWork* kept, const Calls& calls) const {
+void PredictReader::read(ResumeCache* kept, const Calls& calls) const {
   using Visit = PictureSource::Visit;
   using Leave = PictureSource::LeftOut;
   std::size_t next = 0;
@@ -277,9 +277,9 @@ void PredictReader::read(KeptWork* kept, const Calls& calls) const {
     const PictureOrigin origin =
         kept != nullptr || has_region_ || !withdrawn_.empty() ? source.origin(i) : PictureOrigin();
     if (calls.wants && !calls.wants(number, bytes_of_origin(origin))) return {};
-    const KeptWork::File file =
+    const ResumeCache::File file =
         kept != nullptr ? kept->identify(origin, region_.file_for(origin))
-                        : KeptWork::File{"", withdrawn_.empty() ? "" : marks_of_files(origin)};
+                        : ResumeCache::File{"", withdrawn_.empty() ? "" : marks_of_files(origin)};
     const auto read_now = [this, &source, i, number, origin, file](const Visit& take,
                                                                    const Leave& leave) {
       const auto complete = [&](Picture picture) {

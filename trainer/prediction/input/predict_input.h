@@ -14,8 +14,8 @@
 #include "libfrag/dataset/user_record.h"
 #include "trainer/prediction/input/read_ahead.h"
 #include "trainer/prediction/input/region.h"
-#include "trainer/prediction/kept_work.h"
 #include "trainer/prediction/objects/given_masks.h"
+#include "trainer/prediction/resume_cache.h"
 
 namespace frag::trainer {
 
@@ -64,7 +64,7 @@ class PredictReader {
     std::function<bool(std::size_t file, std::uint64_t bytes)> wants{};
   };
   // Reads the images by read_ahead(), and passes them to `calls`. `kept` may be null.
-  void read(KeptWork* kept, const Calls& calls) const;
+  void read(ResumeCache* kept, const Calls& calls) const;
 
   // If an image was withdrawn after this reader had read it, removes it from the outputs written
   // since, and throws Withdrawn.

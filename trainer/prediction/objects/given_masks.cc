@@ -183,7 +183,7 @@ ModelCard card_of_masks(const std::vector<std::string>& places, GivenMasks& mask
   made.decoder = kNewestDecoder;
   made.labels = rule;
   made.recipe.emplace().contrast = Contrast::stretch;  // only pictures show that
-  forget_tiles(made);
+  reset_tiling(made);
   return made;
 }
 

@@ -49,7 +49,7 @@ std::string with_cell(std::string line, const std::string& cell) {
 ObjectOutput::ObjectOutput(const ModelCard& card, const PredictOptions& options,
                            Separated separated)
     : card_(card), options_(options), separated_(std::move(separated)), all_(card.classes.size()) {
-  warn_of_unused({{"ring", options.ring != kUsualRing && options.objects_table.empty() &&
+  warn_of_unused({{"ring", options.ring != kDefaultRing && options.objects_table.empty() &&
                                options.result_folder.empty()}},
                  "only <objects> and <result> have levels"_spelled);
   for (std::size_t c = 0; separated_ && c < card.classes.size(); ++c) {

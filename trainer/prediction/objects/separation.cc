@@ -13,7 +13,7 @@ namespace frag::trainer {
 namespace {
 
 constexpr std::array<std::string_view, 4> kWaysToSeparate{"", "shape", "depth", "masks"};
-constexpr auto kUsualLeastArea = static_cast<int>(kLeastRegionArea);
+constexpr auto kDefaultLeastArea = static_cast<int>(kLeastRegionArea);
 
 PerLabel<bool> flags_of_classes(const ModelCard& card, const Separated& separated) {
   PerLabel<bool> flags{};
@@ -45,7 +45,7 @@ Separated separated_by(const ModelCard& card, const std::vector<std::string>& by
     if (has_depths ? !is_ground(card.labels, name) : std::ranges::contains(by_shape, name))
       made.classes.push_back(name);
   }
-  if (!has_depths) made.least_area = least_area > 0 ? least_area : kUsualLeastArea;
+  if (!has_depths) made.least_area = least_area > 0 ? least_area : kDefaultLeastArea;
   if (!has_depths && made.classes == card.classes)
     throw Error(
         Errc::usage,

@@ -44,7 +44,7 @@ struct KeptInFolder {
   }
 
   FeatureStore store() const { return FeatureStore(folder); }
-  FeaturePlace at(FragmentId id) const { return FragmentPlaces(access->catalog())(id); }
+  FeatureKey at(FragmentId id) const { return FragmentPlaces(access->catalog())(id); }
 
   void keep(const std::vector<FragmentId>& ids) const {
     FeatureStore writer = store();

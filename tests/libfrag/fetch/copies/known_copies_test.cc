@@ -3,7 +3,7 @@
 
 #include <catch2/catch.hpp>
 
-#include "libfrag/fetch/copies/nameless_copy.h"
+#include "libfrag/fetch/copies/anonymous_copy.h"
 #include "tests/support/support.h"
 
 namespace frag {
@@ -15,7 +15,7 @@ TEST_CASE("a copy is known from when it is remembered until it is forgotten") {
   for (const KnownCopy& copy : {local, hosted, local}) remember_copy(dataset, copy);
   REQUIRE(known_copies(dataset).size() == 2);
 
-  write_nameless_copy(DatasetFolder(dataset), {{0}}, std::nullopt, local.folder);
+  write_anonymous_copy(DatasetFolder(dataset), {{0}}, std::nullopt, local.folder);
   delete_copy(known_copies(dataset).front());
   CHECK_FALSE(std::filesystem::exists(local.folder));
   forget_copy(dataset, local);

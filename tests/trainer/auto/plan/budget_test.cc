@@ -12,7 +12,7 @@ namespace {
 
 ViewBudget planned(std::size_t images, ImageSize size, double minutes, AskedViews asked = {},
                    std::size_t classes = 2) {
-  return plan_views({std::vector(images, size), classes}, usual_encoder_costs(), 60 * minutes,
+  return plan_views({std::vector(images, size), classes}, default_encoder_costs(), 60 * minutes,
                     asked);
 }
 
@@ -73,7 +73,7 @@ TEST_CASE("smaller inputs are tried on many images that lose no pixel by them") 
 }
 
 TEST_CASE("the heads of many classes and the search for groups count in the time") {
-  const EncoderCosts costs = usual_encoder_costs();
+  const EncoderCosts costs = default_encoder_costs();
   const auto least = [&](const Workload& work) { return plan_views(work, costs, 1).seconds; };
   const std::vector images(30'000, ImageSize{60, 70});
   CHECK(least({images, 121}) > least({images, 2}) + 120);
@@ -90,7 +90,7 @@ TEST_CASE("a run that needs clearly more than its minutes says how many") {
 
 TEST_CASE("the images of groups have one input, and tiles for attention") {
   const Workload work{.images = std::vector(2000, ImageSize{64, 64}), .groups = 40};
-  CHECK(plan_views(work, usual_encoder_costs(), 3600).roles ==
+  CHECK(plan_views(work, default_encoder_costs(), 3600).roles ==
         std::vector{ScaleRole::given, ScaleRole::usual});
 }
 

@@ -11,8 +11,8 @@ namespace {
 
 // Of 3,000 small images, whose tuning takes at least two minutes.
 Plan plan_for(double minutes, bool has_time, std::optional<double> worth_views = 150) {
-  return make_plan({std::vector<ImageSize>(3000, {128, 128})}, usual_encoder_costs(), 60 * minutes,
-                   {}, TuningOffer{has_time, minutes, 120, worth_views});
+  return make_plan({std::vector<ImageSize>(3000, {128, 128})}, default_encoder_costs(),
+                   60 * minutes, {}, TuningOffer{has_time, minutes, 120, worth_views});
 }
 
 }  // namespace

@@ -80,7 +80,7 @@ Json local_settings(const TrainingBudget& budget, std::int64_t nodes, std::int64
              {"freeze", (stages_of(budget.encoder) + 2) / 4},
              {"augment", budget.fragments.augmentation()},
              {"pad", budget.fragments.kind == TunedFragments::Kind::objects},
-             {"precision", budget.may_mix ? "auto" : "full"}};
+             {"precision", budget.allows_mixed_precision ? "auto" : "full"}};
   if (has_adapters(budget)) local["adapters"] = kAdapterRank;
   return local;
 }

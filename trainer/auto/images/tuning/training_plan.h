@@ -20,7 +20,7 @@ struct TrainingBudget {
   std::uint64_t held_back = 0;  // the number of held-out images
   bool has_input = false;       // the user has stated the encoder's input size
   bool natural_frequencies = false;
-  bool may_mix = false;  // mixed precision (bfloat16), on processors that have it
+  bool allows_mixed_precision = false;  // mixed precision (bfloat16), on processors that have it
   Workforce workforce = {};
   std::uint64_t seed = 1;
   std::uint64_t least_fragments = kLeastTunedFragments;  // to train on, however short the time

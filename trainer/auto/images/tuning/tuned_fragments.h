@@ -8,7 +8,7 @@
 #include <string>
 
 #include "libfrag/dataset/folder.h"
-#include "libfrag/fetch/copies/nameless_copy.h"
+#include "libfrag/fetch/copies/anonymous_copy.h"
 #include "trainer/auto/plan/budget.h"
 #include "trainer/auto/prepare/items.h"
 #include "trainer/model/heads/bags.h"

@@ -137,7 +137,7 @@ TuningStage::TuningStage(TuningTask task, const Encoder& encoder, std::string ke
               .held_back = task_.held.rows.size(),
               .has_input = task_.asked.input,
               .natural_frequencies = task_.natural_frequencies,
-              .may_mix = task_.may_mix,
+              .allows_mixed_precision = task_.allows_mixed_precision,
               .seed = task_.seed} {}
 
 ItemRows TuningStage::training_rows() const {
@@ -205,7 +205,8 @@ void TuningStage::hold_out(const Train& train) {
          .plan =
              [this](const std::string& name, const Workforce& workforce) {
                budget_.workforce = workforce;
-               if (uses_grid() && task_.grid->has_pip_workers()) budget_.may_mix = false;
+               if (uses_grid() && task_.grid->has_pip_workers())
+                 budget_.allows_mixed_precision = false;
                return plan_training(budget_, seconds_, name);
              },
          .begin =

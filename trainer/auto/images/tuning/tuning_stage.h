@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "trainer/auto/images/learned.h"
-#include "trainer/auto/images/tuning/held_back.h"
+#include "trainer/auto/images/tuning/held_out_split.h"
 #include "trainer/auto/images/tuning/training_plan.h"
 #include "trainer/auto/images/with_encoder.h"
 #include "trainer/auto/task/task.h"
@@ -18,14 +18,14 @@ namespace frag::trainer {
 struct TuningTask {
   const DatasetFolder& dataset;
   Items items;  // images, in the folds of the first stage
-  HeldBack held;
+  HeldOutSplit held;
   TunedFragments fragments;
   std::filesystem::path folder;  // for the job file, its dataset and its progress
   std::uint64_t seed = 1;
   AskedViews asked;
   bool natural_frequencies = false;
-  Grid* grid = nullptr;  // null: it trains here
-  bool may_mix = true;   // allows mixed precision (bfloat16)
+  Grid* grid = nullptr;                // null: it trains here
+  bool allows_mixed_precision = true;  // allows mixed precision (bfloat16)
 };
 
 class TuningStage final : public NetworkStage {

@@ -74,7 +74,7 @@ void tell_test(const Trial& trial, const std::vector<std::string>& by_classifier
 std::unique_ptr<MapStage> MapStage::consider(const MapTask& task) {
   std::unique_ptr<MapStage> stage(new MapStage(task));
   const bool continues = stage->continues_earlier();
-  if (!continues) stage->hold_back();
+  if (!continues) stage->choose_held_out();
   const bool is_one_slide = stage->sources_.size() == 1 && stage->is_of_slides() &&
                             pixels_in(stage->windows_) >= kLeastLearnedPixels;
   if (stage->held_.empty() && !is_one_slide) {

@@ -41,7 +41,7 @@ std::vector<LabelledSource> UnetStage::labelled_sources() const {
   return all;
 }
 
-void UnetStage::hold_back() {
+void UnetStage::choose_held_out() {
   const std::vector<LabelledSource> all = labelled_sources();
   held_.clear();
   if (was_stopped()) {

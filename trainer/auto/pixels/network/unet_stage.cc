@@ -125,7 +125,7 @@ std::string UnetStage::obstacle_to(const TestedNetwork& earlier, const ModelCard
     return "the earlier network has learned from images that are gone or changed";
   if (card.classes != task_.images.classes()) return "the earlier network has other classes";
   if (groups_of(sources_) < task_.least_groups) return "there are too few specimens for a test";
-  hold_back();
+  choose_held_out();
   if (held_.empty()) return "the earlier network has learned from all images that could test it";
   measure_labels();
   const bool is_scale_given = task_.named != nullptr && task_.named->target() == task_.target;
@@ -179,7 +179,7 @@ void UnetStage::measure_labels() {
 
 double UnetStage::steps_in(double seconds) const {
   return steps_for(area_, scale_,
-                   task_.has_time ? seconds : std::min(seconds, task_.usual_seconds));
+                   task_.has_time ? seconds : std::min(seconds, task_.default_seconds));
 }
 
 void UnetStage::tell_plan() const {

@@ -36,8 +36,8 @@ struct MapTask {
   std::uint64_t seed = 1;
   Grid* grid = nullptr;  // null: it trains here
   Target target = Target::pixel;
-  double usual_seconds = kUsualSecondsOfMaps;  // the longest training unless `has_time`
-  std::size_t least_groups = 1;                // with fewer, no image is held out
+  double default_seconds = kDefaultSecondsOfMaps;  // the longest training unless `has_time`
+  std::size_t least_groups = 1;                    // with fewer, no image is held out
 };
 
 inline bool is_unet(const Pretrained& weights) {
@@ -77,7 +77,7 @@ class UnetStage : public NetworkStage {
   bool continues_earlier();
   // Chooses the starting weights. Returns false if no pretrained ones serve, unless `is_needed`.
   bool choose_start(bool is_needed);
-  void hold_back();
+  void choose_held_out();
   double steps_in(double seconds) const;
   void train_before_test(const Train& train);
   NetworkJob job_on_all(std::function<void(PixelClassifier)> take);

@@ -187,11 +187,11 @@ void gelu_row(float* row, std::int64_t width) {
   HWY_DYNAMIC_DISPATCH(gelu_on_target)(row, width);
 }
 
-float round_token(const float* row, std::int64_t width, float* room, std::uint8_t* to) {
+float quantise_token(const float* row, std::int64_t width, float* room, std::uint8_t* to) {
   return HWY_DYNAMIC_DISPATCH(round_token_on_target)(row, width, room, to);
 }
 
-float round_weights(const float* row, std::int64_t width, float* room, std::int8_t* to) {
+float quantise_weights(const float* row, std::int64_t width, float* room, std::int8_t* to) {
   return HWY_DYNAMIC_DISPATCH(round_weights_on_target)(row, width, room, to);
 }
 

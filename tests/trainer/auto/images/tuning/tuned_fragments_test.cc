@@ -47,7 +47,7 @@ TEST_CASE(
   CHECK(fragments.scale(98).turned != upright);
   if (kind == Kind::tiles) return;
 
-  write_nameless_copy(dataset, {{0}, {1}}, fragments.of_copy(), dir / "copy");
+  write_anonymous_copy(dataset, {{0}, {1}}, fragments.of_copy(), dir / "copy");
   const DatasetFolder copy(dir / "copy");
   ViewScale scale = fragments.scale(98);
   scale.network = Json::object();

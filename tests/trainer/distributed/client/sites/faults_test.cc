@@ -12,7 +12,7 @@
 #include "libfrag/http/invitation.h"
 #include "server/access/token_file.h"
 #include "tests/libfrag/secure_aggregation/scene.h"
-#include "trainer/distributed/client/sites/attendant.h"
+#include "trainer/distributed/client/sites/site_client.h"
 
 namespace frag::trainer {
 namespace {
@@ -118,12 +118,12 @@ class FaultyRun {
     std::string seen;
     const sums::Call call = own.turn(seen).call.value();
     sums::Participant participant(folder_.path() / site, site);
-    Attendant attendant(own, participant, job_, [&](const sums::Question&) -> Contribution {
+    SiteClient site_client(own, participant, job_, [&](const sums::Question&) -> Contribution {
       return {sums::testing::numbers_of(site, kFaultLength), Json::object(), {"topic", "images"}};
     });
     const auto answer = [&](const sums::Call& asked) {
-      attendant.act(asked);
-      if (asked.stage == Stage::keys || asked.stage == Stage::parts) attendant.act(asked);
+      site_client.act(asked);
+      if (asked.stage == Stage::keys || asked.stage == Stage::parts) site_client.act(asked);
     };
     if (call.wanted && call.stage < lost_in_[site]) {
       missed_.erase(site);

@@ -64,13 +64,13 @@ TEST_CASE("products in 8 bits survive one large channel") {
     std::vector<std::uint8_t> bytes(kIn);
     std::vector<std::int8_t> whole(kIn);
     std::vector<double> wanted(kOut);
-    const float step = round_token(token.data(), kIn, room.data(), bytes.data());
+    const float step = quantise_token(token.data(), kIn, room.data(), bytes.data());
     for (std::int64_t out = 0; out < kOut; ++out) {
       std::vector<float> weights = test::random_floats(kIn, 4 + out);
       weights[7] = 0;
       wanted[out] = std::inner_product(token.begin(), token.end(), weights.begin(), 0.0) +
                     bias[out] + added[out];
-      steps[out] = round_weights(weights.data(), kIn, room.data(), whole.data());
+      steps[out] = quantise_weights(weights.data(), kIn, room.data(), whole.data());
       sums[out] = 0;
       for (std::int64_t i = 0; i < kIn; ++i)
         sums[out] += static_cast<float>((bytes[i] - kZeroByte) * whole[i]);
@@ -86,7 +86,7 @@ TEST_CASE("rounded weights are the same on every processor, and their pairs fit 
   row[0] = GENERATE(0.0F, 1000.0F, -1000.0F);  // a large one makes all weights of its part equal
   std::vector<std::int8_t> whole(width), first;
   test::with_every_target([&] {
-    round_weights(row.data(), width, room.data(), whole.data());
+    quantise_weights(row.data(), width, room.data(), whole.data());
     if (first.empty()) first = whole;
     CHECK(whole == first);
   });
@@ -99,6 +99,6 @@ TEST_CASE("rounded weights are the same on every processor, and their pairs fit 
 TEST_CASE("a token of zeros is rounded to zeros") {
   std::vector<float> row(16), room(16);
   std::vector<std::uint8_t> bytes(16);
-  CHECK(std::isfinite(round_token(row.data(), 16, room.data(), bytes.data())));
+  CHECK(std::isfinite(quantise_token(row.data(), 16, room.data(), bytes.data())));
   CHECK(std::ranges::count(bytes, kZeroByte) == 16);
 }

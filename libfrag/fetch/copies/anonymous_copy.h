@@ -37,8 +37,8 @@ LabelRule without_paths(LabelRule rule);
 
 // Replaces `folder` with an anonymised dataset of `sources`, in that order. Equal arguments give an
 // equal id. Errors as DatasetFolder::read_source(); Errc::io; Errc::interrupted.
-void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                         const CopiedFragments& fragments, const std::filesystem::path& folder,
-                         const CopyOptions& options = {});
+void write_anonymous_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
+                          const CopiedFragments& fragments, const std::filesystem::path& folder,
+                          const CopyOptions& options = {});
 
 }  // namespace frag

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/distributed/client/sites/pulse.h"
+#include "trainer/distributed/client/sites/heartbeat.h"
 
 #include <chrono>
 #include <condition_variable>
@@ -10,7 +10,7 @@
 
 namespace frag::trainer {
 
-std::jthread start_pulse(const http::Invitation& invitation) {
+std::jthread start_heartbeat(const http::Invitation& invitation) {
   return std::jthread([invitation](const std::stop_token& ending) {
     std::mutex mutex;
     std::condition_variable_any never;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/distributed/client/sites/attendant.h"
+#include "trainer/distributed/client/sites/site_client.h"
 
 #include <utility>
 
@@ -17,14 +17,14 @@ void say_of(const sums::Call& call, const std::string& text) {
 
 }  // namespace
 
-RetryPolicy patient_with(const SitesLink& link) {
+RetryPolicy unattended_retry_policy(const SitesLink& link) {
   return RetryPolicy(link.address(), std::chrono::hours(7 * 24));
 }
 
 sums::Turn await_job(SitesLink& link, const std::string& earlier) {
   std::string seen;
   for (bool said = false;; said = true) {
-    sums::Turn turn = patient_with(link).persist([&] { return link.turn(seen); });
+    sums::Turn turn = unattended_retry_policy(link).persist([&] { return link.turn(seen); });
     if (turn.job && turn.job->id != earlier && (turn.call || turn.outcome)) return turn;
     if (said) continue;
     tell_status(std::string("waiting for a ") + (earlier.empty() ? "" : "new ") +
@@ -45,18 +45,18 @@ void decline(SitesLink& link, const Error& error) {
   }
 }
 
-Attendant::Attendant(SitesLink& link, sums::Participant& participant, sums::Job job,
-                     Contribute contribute)
+SiteClient::SiteClient(SitesLink& link, sums::Participant& participant, sums::Job job,
+                       Contribute contribute)
     : link_(link),
       participant_(participant),
       job_(std::move(job)),
       contribute_(std::move(contribute)) {}
 
-sums::Outcome Attendant::run() {
+sums::Outcome SiteClient::run() {
   std::string seen;
   for (;;) {
     // After an outage it looks again, because the sum may have continued.
-    const sums::Turn turn = patient_with(link_).persist([&] {
+    const sums::Turn turn = unattended_retry_policy(link_).persist([&] {
       std::string tag = std::exchange(seen, "");
       sums::Turn now = link_.turn(tag);
       if (!now.job || now.job->id != job_.id) return sums::Turn();
@@ -70,7 +70,7 @@ sums::Outcome Attendant::run() {
   }
 }
 
-void Attendant::note_if_late(const sums::Call& call) {
+void SiteClient::note_if_late(const sums::Call& call) {
   if (!unanswered_ || (call.sum == unanswered_->sum && call.stage <= sums::Stage::parts &&
                        (call.wanted || call.stage < sums::Stage::parts)))
     return;
@@ -79,7 +79,7 @@ void Attendant::note_if_late(const sums::Call& call) {
   unanswered_.reset();
 }
 
-bool Attendant::is_computed(const sums::Call& call) {
+bool SiteClient::is_computed(const sums::Call& call) {
   unanswered_ = call;
   if (computed_ == call.question) return true;
   contribution_ = {};
@@ -98,7 +98,7 @@ bool Attendant::is_computed(const sums::Call& call) {
   return false;
 }
 
-bool Attendant::send_part(const sums::Call& call) {
+bool SiteClient::send_part(const sums::Call& call) {
   sums::Part part(contribution_.numbers, contribution_.note);
   if (job_.terms.secure) {
     participant_.mask(call, contribution_.input, part);
@@ -114,7 +114,7 @@ bool Attendant::send_part(const sums::Call& call) {
   return true;
 }
 
-void Attendant::say_new_fingerprints() {
+void SiteClient::say_new_fingerprints() {
   const auto fingerprints = participant_.fingerprints();
   if (std::exchange(fingerprints_, fingerprints.size()) == fingerprints.size()) return;
   std::string keys = "keys to compare with the other sites, by telephone for example:";
@@ -122,7 +122,7 @@ void Attendant::say_new_fingerprints() {
   tell_status(keys);
 }
 
-bool Attendant::act(const sums::Call& call) {
+bool SiteClient::act(const sums::Call& call) {
   if (call.stage == sums::Stage::refused) {
     if (std::exchange(refused_, call.sum) != call.sum)
       say_of(call, "refused, because " + call.reason + "; waiting for the lead to ask again");

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/auto/images/tuning/held_back.h"
+#include "trainer/auto/images/tuning/held_out_split.h"
 
 #include <catch2/catch.hpp>
 #include <map>
@@ -28,7 +28,7 @@ TEST_CASE("whole groups of the first folds are held back, in parts of whole grou
       GENERATE(table<std::uint32_t, std::uint32_t, std::uint32_t, std::size_t>(
           {{350, 2, 5, 70}, {14000, 2, 5, 1000}, {140, 100, 5, 28}, {280, 1, 10, 56}}));
   const Items items = grouped_items(groups, size, folds);
-  const HeldBack held = hold_back(items, 1).value();
+  const HeldOutSplit held = choose_held_out(items, 1).value();
   std::map<std::uint32_t, std::uint32_t> parts;  // by group
   double rare = 0;
   for (std::size_t i = 0; i < held.rows.size(); ++i) {
@@ -48,15 +48,15 @@ TEST_CASE("a rare class is tested if it has enough groups, and always trains") {
       GENERATE(table<std::uint32_t, std::size_t>({{1, 0}, {2, 1}, {6, 3}, {10, 3}}));
   Items items = grouped_items(70, 20);
   for (Item& item : items.all) item.label = item.group < rare ? 2 : item.group % 2;
-  const HeldBack held = hold_back(items, 1).value();
+  const HeldOutSplit held = choose_held_out(items, 1).value();
   CHECK(rows_where(held.rows, [&](std::uint32_t row) {
           return items.all[row].label == 2;
         }).size() == 20 * expected);
 }
 
 TEST_CASE("too few images or groups are not divided further") {
-  CHECK_FALSE(hold_back(grouped_items(140, 1, 10), 1));
-  CHECK_FALSE(hold_back(grouped_items(10, 500), 1));
+  CHECK_FALSE(choose_held_out(grouped_items(140, 1, 10), 1));
+  CHECK_FALSE(choose_held_out(grouped_items(10, 500), 1));
 }
 
 TEST_CASE("the seed never decides whether groups can be held back") {
@@ -78,7 +78,7 @@ TEST_CASE("the seed never decides whether groups can be held back") {
     std::set<bool> outcomes;
     for (std::uint64_t seed = 0; seed < 10; ++seed) {
       items.folds = folds_of(items, 5, seed);
-      const std::optional<HeldBack> held = hold_back(items, seed, leaves_enough);
+      const std::optional<HeldOutSplit> held = choose_held_out(items, seed, leaves_enough);
       outcomes.insert(held.has_value());
       if (held) CHECK((leaves_enough(held->rows) && held->rows.size() >= kLeastHeldBackImages));
     }

@@ -10,6 +10,6 @@
 namespace frag::trainer {
 
 // Starts a thread that sends a heartbeat every 10 s. It ignores errors: other requests show them.
-std::jthread start_pulse(const http::Invitation& invitation);
+std::jthread start_heartbeat(const http::Invitation& invitation);
 
 }  // namespace frag::trainer

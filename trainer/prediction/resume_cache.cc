@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/prediction/kept_work.h"
+#include "trainer/prediction/resume_cache.h"
 
 #include <sys/stat.h>
 
@@ -96,8 +96,8 @@ fs::path folder_to_resume(const PredictOptions& options, const std::vector<std::
   return begun != all.end() ? *begun : all.empty() ? fs::path() : all.front();
 }
 
-KeptWork::KeptWork(const Json& model, const PredictOptions& options,
-                   const std::vector<std::string>& places)
+ResumeCache::ResumeCache(const Json& model, const PredictOptions& options,
+                         const std::vector<std::string>& places)
     : of_parts_(key_of_parts(model, options)),
       of_outcomes_(of_parts_ + key_of_outputs(options, places)),
       of_places_(key_of_places(places)),
@@ -125,7 +125,7 @@ KeptWork::KeptWork(const Json& model, const PredictOptions& options,
 }
 
 // A large file is read only once, as long as the system shows no change of it.
-std::string KeptWork::digest_of(const fs::path& file) {
+std::string ResumeCache::digest_of(const fs::path& file) {
   constexpr std::int64_t kLargeFile = 4 << 20;
   const FileReader reader(file);
   struct stat state {};
@@ -140,7 +140,7 @@ std::string KeptWork::digest_of(const fs::path& file) {
   return digest;
 }
 
-KeptWork::File KeptWork::identify(const PictureOrigin& origin, const fs::path& region) {
+ResumeCache::File ResumeCache::identify(const PictureOrigin& origin, const fs::path& region) {
   const auto is_readable = [](const fs::path& one) {
     std::error_code unknown;
     return fs::is_regular_file(one, unknown) && may_read(one);
@@ -157,7 +157,7 @@ KeptWork::File KeptWork::identify(const PictureOrigin& origin, const fs::path& r
   return known;
 }
 
-std::string KeptWork::key_of(const Picture& picture, const std::string& part) const {
+std::string ResumeCache::key_of(const Picture& picture, const std::string& part) const {
   const std::string start = of_parts_ + picture.file_key + part + " ";
   const std::string name = picture.source ? "source " + std::to_string(*picture.source)
                                           : fs::path(picture.name).filename().string();
@@ -165,29 +165,30 @@ std::string KeptWork::key_of(const Picture& picture, const std::string& part) co
   return start + (name != picture.name && results_.has(start + picture.name) ? picture.name : name);
 }
 
-std::optional<ComputedPart> KeptWork::part(const std::string& key) const {
+std::optional<ComputedPart> ResumeCache::part(const std::string& key) const {
   std::optional<std::string> bytes = results_.get(key);
   return bytes ? std::optional(read_part(std::move(*bytes))) : std::nullopt;
 }
 
-void KeptWork::keep(const std::string& key, const std::string& marks, const ComputedPart& result) {
+void ResumeCache::keep(const std::string& key, const std::string& marks,
+                       const ComputedPart& result) {
   std::call_once(signed_, [this] {
     for (const std::string& own : {of_parts_, of_places_}) results_.put(own, "", "");
   });
   results_.put(key, marks, write_part(result, {}));
 }
 
-bool KeptWork::has_outcome(const std::string& file_key, const std::string& name) const {
+bool ResumeCache::has_outcome(const std::string& file_key, const std::string& name) const {
   return keeps_outcomes_ && results_.has(of_outcomes_ + file_key + name);
 }
 
-std::optional<ImageOutcome> KeptWork::outcome(const std::string& file_key,
-                                              const std::string& name) const {
+std::optional<ImageOutcome> ResumeCache::outcome(const std::string& file_key,
+                                                 const std::string& name) const {
   std::optional<std::string> bytes = results_.get(of_outcomes_ + file_key + name);
   return bytes && keeps_outcomes_ ? read_outcome(std::move(*bytes)) : std::nullopt;
 }
 
-void KeptWork::keep(const Picture& picture, const ImageOutcome& outcome) {
+void ResumeCache::keep(const Picture& picture, const ImageOutcome& outcome) {
   if (!keeps_outcomes_) return;
   results_.put(of_outcomes_ + picture.file_key + picture.name, picture.marks,
                write_outcome(outcome));

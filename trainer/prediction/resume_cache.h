@@ -23,12 +23,12 @@ std::string key_of_places(const std::vector<std::string>& places);
 std::filesystem::path folder_to_resume(const PredictOptions& options,
                                        const std::vector<std::string>& places = {});
 
-class KeptWork {
+class ResumeCache {
  public:
   // `model` identifies the weights and how they compute. If folder_to_resume() is empty, the
   // results last only as long as this object.
-  KeptWork(const Json& model, const PredictOptions& options,
-           const std::vector<std::string>& places);
+  ResumeCache(const Json& model, const PredictOptions& options,
+              const std::vector<std::string>& places);
 
   KeptResults& results() { return results_; }
   const std::string& key() const { return of_parts_; }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/fetch/copies/nameless_copy.h"
+#include "libfrag/fetch/copies/anonymous_copy.h"
 
 #include <catch2/catch.hpp>
 
@@ -13,7 +13,7 @@ TEST_CASE("a nameless copy has the chosen sources with their pixels and classes,
   const DatasetFolder dataset(test::small_dataset(dir));
   const std::vector<CopiedSource> chosen{
       {7, "train", "patient"}, {2, "val"}, {5, "train", "patient"}};
-  write_nameless_copy(dataset, chosen, std::nullopt, dir / "one");
+  write_anonymous_copy(dataset, chosen, std::nullopt, dir / "one");
   const DatasetFolder copy(dir / "one");
   const SourceTable& theirs = copy.catalog().sources();
   REQUIRE(theirs.size() == chosen.size());
@@ -30,9 +30,9 @@ TEST_CASE("a nameless copy has the chosen sources with their pixels and classes,
       CHECK(read_file(file.path()).find(name) == std::string::npos);
   }
 
-  write_nameless_copy(dataset, chosen, std::nullopt, dir / "again");
+  write_anonymous_copy(dataset, chosen, std::nullopt, dir / "again");
   CHECK(DatasetFolder(dir / "again").catalog().id() == copy.catalog().id());
-  write_nameless_copy(dataset, chosen, TilingSpec{.fit = Fit::whole}, dir / "again");
+  write_anonymous_copy(dataset, chosen, TilingSpec{.fit = Fit::whole}, dir / "again");
   CHECK(DatasetFolder(dir / "again").catalog().fragments() == chosen.size());
 }
 

@@ -26,7 +26,7 @@ struct Contribution {
 using Contribute = std::function<Contribution(const sums::Question&)>;
 
 // A policy that retries for up to 7 days of outage, because sites and leads run unattended.
-RetryPolicy patient_with(const SitesLink& link);
+RetryPolicy unattended_retry_policy(const SitesLink& link);
 
 // Waits for a job that names this site, has a sum or an outcome, and has not the id `earlier`.
 sums::Turn await_job(SitesLink& link, const std::string& earlier);
@@ -35,10 +35,10 @@ sums::Turn await_job(SitesLink& link, const std::string& earlier);
 // sums::Refusal is sent as the reason, since other messages may name images.
 void decline(SitesLink& link, const Error& error);
 
-class Attendant {
+class SiteClient {
  public:
   // `link` and `participant` must outlive it.
-  Attendant(SitesLink& link, sums::Participant& participant, sums::Job job, Contribute contribute);
+  SiteClient(SitesLink& link, sums::Participant& participant, sums::Job job, Contribute contribute);
 
   // Answers sums until the job ends, and returns its outcome. Errc::partial if another replaces it.
   sums::Outcome run();

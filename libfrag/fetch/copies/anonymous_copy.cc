@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "libfrag/fetch/copies/nameless_copy.h"
+#include "libfrag/fetch/copies/anonymous_copy.h"
 
 #include <oneapi/tbb/parallel_for.h>
 
@@ -117,9 +117,9 @@ LabelRule without_paths(LabelRule rule) {
   return rule;
 }
 
-void write_nameless_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
-                         const CopiedFragments& fragments, const fs::path& folder,
-                         const CopyOptions& options) {
+void write_anonymous_copy(const DatasetFolder& dataset, const std::vector<CopiedSource>& sources,
+                          const CopiedFragments& fragments, const fs::path& folder,
+                          const CopyOptions& options) {
   const Catalog& catalog = dataset.catalog();
   Tables tables = nameless_tables(dataset, fragments);
   tables.mask_classes = options.mask_classes;

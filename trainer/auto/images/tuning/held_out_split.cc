@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/auto/images/tuning/held_back.h"
+#include "trainer/auto/images/tuning/held_out_split.h"
 
 #include <algorithm>
 #include <map>
@@ -105,7 +105,7 @@ class Holding {
     }
   }
 
-  std::optional<HeldBack> result(const HeldBackTest& suits) const;
+  std::optional<HeldOutSplit> result(const HeldBackTest& suits) const;
 
   std::vector<GroupOfItems> groups;
 
@@ -119,7 +119,7 @@ class Holding {
   std::map<std::uint32_t, GroupCount> of_class_;
 };
 
-std::optional<HeldBack> Holding::result(const HeldBackTest& suits) const {
+std::optional<HeldOutSplit> Holding::result(const HeldBackTest& suits) const {
   std::map<std::uint32_t, std::uint32_t> parts;  // by row
   std::size_t taken = 0;
   for (const GroupOfItems& group : groups) {
@@ -133,7 +133,7 @@ std::optional<HeldBack> Holding::result(const HeldBackTest& suits) const {
   if (measured < 2 || taken < kLeastHeldBackGroups || parts.size() < kLeastHeldBackImages ||
       3 * parts.size() > images_)
     return std::nullopt;
-  HeldBack back;
+  HeldOutSplit back;
   for (const auto& [row, part] : parts) {
     back.rows.push_back(row);
     back.parts.push_back(part);
@@ -142,7 +142,7 @@ std::optional<HeldBack> Holding::result(const HeldBackTest& suits) const {
 }
 
 // Random orders, for a test of the usual size and then of the least; at last the smallest groups.
-std::optional<HeldBack> search_groups(const Items& items, const HeldBackTest& suits) {
+std::optional<HeldOutSplit> search_groups(const Items& items, const HeldBackTest& suits) {
   constexpr std::uint64_t kOrders = 32;
   const std::size_t images = items.all.size();
   for (std::uint64_t order = 0; order <= 2 * kOrders; ++order) {
@@ -160,14 +160,14 @@ std::optional<HeldBack> search_groups(const Items& items, const HeldBackTest& su
 
 }  // namespace
 
-std::optional<HeldBack> hold_back(const Items& items, std::uint64_t seed,
-                                  const HeldBackTest& suits) {
-  std::optional<HeldBack> searched = search_groups(items, suits);
+std::optional<HeldOutSplit> choose_held_out(const Items& items, std::uint64_t seed,
+                                            const HeldBackTest& suits) {
+  std::optional<HeldOutSplit> searched = search_groups(items, suits);
   if (!searched) return std::nullopt;
   Holding holding(groups_of(items, seed), items.all.size(), items.all.size());
   for (GroupOfItems* group : first_groups(holding.groups, items.all.size())) holding.hold(*group);
   holding.complete_classes();
-  const std::optional<HeldBack> drawn = holding.result(suits);
+  const std::optional<HeldOutSplit> drawn = holding.result(suits);
   return drawn ? drawn : searched;
 }
 

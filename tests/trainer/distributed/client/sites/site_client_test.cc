@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Sites and a lead on threads, against an aggregator in this process.
-#include "trainer/distributed/client/sites/attendant.h"
+#include "trainer/distributed/client/sites/site_client.h"
 
 #include <catch2/catch.hpp>
 #include <future>
@@ -9,7 +9,7 @@
 #include "server/access/token_file.h"
 #include "tests/libfrag/secure_aggregation/scene.h"
 #include "tests/server/aggregator/test_service.h"
-#include "trainer/distributed/client/sites/asker.h"
+#include "trainer/distributed/client/sites/lead_client.h"
 #include "trainer/distributed/client/sites/sites_table.h"
 
 namespace frag::trainer {
@@ -40,12 +40,12 @@ class Centre {
     return std::async(std::launch::async, [this, name] {
       SitesLink own = link(name);
       sums::Participant participant(service.state().parent_path() / name, name);
-      return Attendant(own, participant, await_job(own, "").job.value(),
-                       [&](const sums::Question& question) -> Contribution {
-                         return {numbers_of(name + own.file(question.files.at(0)), kAsked),
-                                 {{"from", name}},
-                                 {question.title, "images"}};
-                       })
+      return SiteClient(own, participant, await_job(own, "").job.value(),
+                        [&](const sums::Question& question) -> Contribution {
+                          return {numbers_of(name + own.file(question.files.at(0)), kAsked),
+                                  {{"from", name}},
+                                  {question.title, "images"}};
+                        })
           .run();
     });
   }
@@ -74,16 +74,17 @@ TEST_CASE("sites answer a lead until its job ends") {
   std::vector<std::future<sums::Outcome>> sites;
   for (const char* name : {"a", "b", "c"}) sites.push_back(centre.start_site(name));
   SitesLink link = centre.link(sums::kLead);
-  Asker asker(link, job_of_three(GENERATE(true, false)), false);
+  LeadClient lead_client(link, job_of_three(GENERATE(true, false)), false);
   for (const std::string round : {"1", "2", "3", "3"}) {
-    const Total total = asker.ask(question_titled(round), {round});
+    const Total total = lead_client.ask(question_titled(round), {round});
     CHECK(total.numbers == total_of({"a" + round, "b" + round, "c" + round}, kAsked));
     CHECK(total.notes["b"]["from"] == "b");
   }
-  CHECK_THROWS_WITH(Asker(link, job_of_three(true), false), Contains("has not ended; to replace"));
-  asker.end("model", "good");
+  CHECK_THROWS_WITH(LeadClient(link, job_of_three(true), false),
+                    Contains("has not ended; to replace"));
+  lead_client.end("model", "good");
   for (auto& site : sites) CHECK(site.get().text == "good");
-  CHECK_THAT(format_sites(asker.status()), Contains("trial: ended") && Contains("3 of 3"));
+  CHECK_THAT(format_sites(lead_client.status()), Contains("trial: ended") && Contains("3 of 3"));
 }
 
 TEST_CASE("an invitation opens only its own site's requests") {

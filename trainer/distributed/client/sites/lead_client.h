@@ -17,10 +17,10 @@ struct Total {
   Json notes;  // the unmasked note of each site that is in the total, by its name
 };
 
-class Asker {
+class LeadClient {
  public:
   // Submits `job`. Errc::refused if another job has not ended, unless `replaces` is set.
-  Asker(SitesLink& link, const sums::Job& job, bool replaces);
+  LeadClient(SitesLink& link, const sums::Job& job, bool replaces);
 
   // Uploads `files`, asks `question` with their digests, and waits for the total of the sites'
   // answers. Errc::refused, with the names of the sites, if the sum gets no total.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/distributed/client/sites/asker.h"
+#include "trainer/distributed/client/sites/lead_client.h"
 
 #include <cstring>
 #include <map>
@@ -8,7 +8,7 @@
 #include "libfrag/base/events.h"
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
-#include "trainer/distributed/client/sites/attendant.h"
+#include "trainer/distributed/client/sites/site_client.h"
 
 namespace frag::trainer {
 namespace {
@@ -48,9 +48,10 @@ void say_of_sum(const Json& sum, const std::string& text) {
 
 }  // namespace
 
-Asker::Asker(SitesLink& link, const sums::Job& job, bool replaces) : link_(link), job_(job.id) {
+LeadClient::LeadClient(SitesLink& link, const sums::Job& job, bool replaces)
+    : link_(link), job_(job.id) {
   try {
-    patient_with(link_).persist([&] {
+    unattended_retry_policy(link_).persist([&] {
       link_.submit(job, replaces);
       return true;
     });
@@ -60,11 +61,11 @@ Asker::Asker(SitesLink& link, const sums::Job& job, bool replaces) : link_(link)
   }
 }
 
-Json Asker::await(const std::string& sum) {
+Json LeadClient::await(const std::string& sum) {
   std::string seen, said;
   for (;;) {
     const std::string before = seen;
-    Json status = patient_with(link_).persist([&] { return link_.sum(sum, seen); });
+    Json status = unattended_retry_policy(link_).persist([&] { return link_.sum(sum, seen); });
     if (status.at("stage") == "done" || status.at("stage") == "refused") return status;
     // Rounds follow each other quickly, so only a long wait is worth a line.
     const bool is_long = seen == before || (is_first_ && said.empty());
@@ -73,8 +74,8 @@ Json Asker::await(const std::string& sum) {
   }
 }
 
-Total Asker::ask(sums::Question question, const std::vector<std::string_view>& files) {
-  RetryPolicy retry = patient_with(link_);
+Total LeadClient::ask(sums::Question question, const std::vector<std::string_view>& files) {
+  RetryPolicy retry = unattended_retry_policy(link_);
   for (const std::string_view file : files)
     question.files.push_back(retry.persist([&] { return link_.send_file(file); }));
   const std::string sum = retry.persist([&] { return link_.ask(job_, question); });
@@ -94,12 +95,12 @@ Total Asker::ask(sums::Question question, const std::vector<std::string_view>& f
   return total;
 }
 
-Json Asker::status() {
-  return patient_with(link_).persist([&] { return link_.status(); });
+Json LeadClient::status() {
+  return unattended_retry_policy(link_).persist([&] { return link_.status(); });
 }
 
-void Asker::end(std::string_view model, const std::string& text) {
-  patient_with(link_).persist([&] {
+void LeadClient::end(std::string_view model, const std::string& text) {
+  unattended_retry_policy(link_).persist([&] {
     link_.end(job_, {.file = link_.send_file(model), .text = text});
     return true;
   });

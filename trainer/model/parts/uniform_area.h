@@ -18,7 +18,7 @@ inline constexpr std::int64_t kLeastPixelsToPassOver = std::int64_t{1} << 22;
 // An even area is skipped only if the model gives all its samples one class with this probability.
 inline constexpr float kSureOfEven = 0.9F;
 
-class EvenArea {
+class UniformArea {
  public:
   struct Spot {
     std::size_t piece = 0;
@@ -28,7 +28,7 @@ class EvenArea {
 
   // The tolerance is a share of the card's range of training levels; without those, nothing is
   // even. A sample shows the model at least `edge_of_square` pixels squared around its spot.
-  EvenArea(const ModelCard& card, std::int64_t edge_of_square);
+  UniformArea(const ModelCard& card, std::int64_t edge_of_square);
 
   // add() adds `box` of the image to the area, or returns nullopt if the area would not stay even.
   // Up to `most_specks` squares of this edge in pixels may be uneven, such as by dust. It returns

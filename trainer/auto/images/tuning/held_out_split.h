@@ -14,7 +14,7 @@
 
 namespace frag::trainer {
 
-struct HeldBack {
+struct HeldOutSplit {
   ItemRows rows;  // ascending
   // For each of `rows`, one of kLeastHeldBackGroups folds, of whole groups and stratified by class.
   std::vector<std::uint32_t> parts;
@@ -27,7 +27,7 @@ using HeldBackTest = std::function<bool(const ItemRows&)>;
 // items, about 2,000. Every class keeps half of its groups, and gives enough for an estimate if it
 // can. If that is too little for a verdict, over a third of the items, or refused by `suits`, other
 // groups are searched. The result is absent if that search, which ignores seed and folds, fails.
-std::optional<HeldBack> hold_back(const Items& items, std::uint64_t seed,
-                                  const HeldBackTest& suits = {});
+std::optional<HeldOutSplit> choose_held_out(const Items& items, std::uint64_t seed,
+                                            const HeldBackTest& suits = {});
 
 }  // namespace frag::trainer

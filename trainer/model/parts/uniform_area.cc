@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "trainer/model/parts/even_area.h"
+#include "trainer/model/parts/uniform_area.h"
 
 #include <algorithm>
 #include <cmath>
@@ -39,12 +39,13 @@ cv::Mat roughness_of_cells(const cv::Mat& pixels) {
 
 }  // namespace
 
-EvenArea::EvenArea(const ModelCard& card, std::int64_t edge_of_square)
+UniformArea::UniformArea(const ModelCard& card, std::int64_t edge_of_square)
     : tolerance_(card.levels ? kShareOfEvenLevels * (card.levels->high - card.levels->low) : 0),
       edge_of_square_(edge_of_square) {}
 
-std::optional<std::vector<EvenArea::Spot>> EvenArea::add(std::size_t piece, const Image& image,
-                                                         const Box& box, std::size_t most_specks) {
+std::optional<std::vector<UniformArea::Spot>> UniformArea::add(std::size_t piece,
+                                                               const Image& image, const Box& box,
+                                                               std::size_t most_specks) {
   if (tolerance_ <= 0 || std::min(box.width, box.height) < kEvenCell) return std::nullopt;
   const double tolerance = tolerance_ * levels_per_unit(image.bits());
   const cv::Mat pixels =
@@ -98,7 +99,7 @@ std::optional<std::vector<EvenArea::Spot>> EvenArea::add(std::size_t piece, cons
   return specks;
 }
 
-std::vector<EvenArea::Spot> EvenArea::samples() const {
+std::vector<UniformArea::Spot> UniformArea::samples() const {
   if (ranges_.empty()) return {};
   const Range widest = std::ranges::max(std::span(ranges_).first(ranges_.size() - 1), {},
                                         [](const Range& one) { return one.high - one.low; });
