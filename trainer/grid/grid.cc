@@ -132,7 +132,7 @@ Grid::~Grid() {
   const std::string which =
       " --job " + std::to_string(*job) + " --invitation " + shell_word(file_.string());
   tell_status("job " + std::to_string(*job) +
-              " stays on the grid, and the same command continues with it. To give it up and "
+              " stays on the grid until you run the same command again. To give it up and "
               "delete its images: frag job stop" +
               which + " && frag job remove" + which);
 }

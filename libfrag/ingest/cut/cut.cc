@@ -396,6 +396,7 @@ class Cutter {
         ask_about_groups("all images seem to show too few specimens for the splits", *groups);
       throw Error(error.code(), error.what() + why_groups_are_few(groups));
     }
+    if (groups && options_.search->unites && !revision_) require_channels_together(tables, *groups);
     if (draws_by_guess())
       require_classes_in_splits(tables, *groups, groups_file_of(options_.dataset));
     if (groups && !groups->hidden.taken.empty()) {  // the search has tried those columns

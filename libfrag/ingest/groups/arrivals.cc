@@ -12,7 +12,6 @@
 #include "libfrag/base/unicode.h"
 #include "libfrag/ingest/groups/hidden_groups.h"
 #include "libfrag/ingest/groups/specimen_rule.h"
-#include "libfrag/ingest/read/group_channels.h"
 #include "libfrag/ingest/read/group_rule.h"
 #include "libfrag/ingest/read/old_sources.h"
 #include "libfrag/ingest/survey/folder_levels.h"
@@ -50,14 +49,7 @@ class ArrivalPlacer {
     const Resemblances similar = compare(comparison, has_unstated);
     tie_pairs(similar.copies, "is a copy of");
     tie_pairs(similar.overlaps, "shows the same place as");
-    std::vector<std::string> units;
-    for (std::uint32_t i = 0; i < next_.size(); ++i) units.push_back(unit_of(i));
-    std::vector<SourcePair> channels = pairs_of_channel_files(units, classes());
-    std::erase_if(channels, [this](const SourcePair& pair) {
-      return stated_[pair.first] && stated_[pair.second];
-    });
-    tie_pairs(channels, "is another channel of");
-    tie_hidden(similar, units, channels);
+    tie_hidden(similar);
     note_ties("shares the group of a similar one", "share the groups of similar ones");
     require_one_split();
     if (was_joined && !request_.has_table_of_groups) note_unplaced(similar.copies);
@@ -139,14 +131,14 @@ class ArrivalPlacer {
   }
 
   // If the stored groups follow no rule, the new images may be the first to show the specimens.
-  void tie_hidden(const Resemblances& similar, const std::vector<std::string>& units,
-                  const std::vector<SourcePair>& channels) {
+  void tie_hidden(const Resemblances& similar) {
     const auto is_placed = [this](std::uint32_t i) {
       return stated_[i] || !specimens_[i].name.empty();
     };
     if (similar.appearances.empty() || any_source(is_placed)) return;
-    const Partition copies =
-        partition_of(unite_groups(unite_groups(units, similar.copies), channels));
+    std::vector<std::string> units;
+    for (std::uint32_t i = 0; i < next_.size(); ++i) units.push_back(unit_of(i));
+    const Partition copies = partition_of(unite_groups(units, similar.copies));
     const HiddenGroups hidden = find_hidden_groups(
         {units, classes(), columns_of_files(scan_, units)}, similar.appearances, copies, copies);
     if (hidden.taken.empty()) return;

@@ -9,7 +9,6 @@
 #include "libfrag/base/text.h"
 #include "libfrag/base/unicode.h"
 #include "libfrag/ingest/groups/specimen_rule.h"
-#include "libfrag/ingest/read/group_channels.h"
 #include "libfrag/ingest/read/old_sources.h"
 #include "libfrag/labels/label_history.h"
 
@@ -61,17 +60,12 @@ bool places_most(const Partition& groups, const Partition& units) {
          std::ssize(groups);
 }
 
-// The groups that need no statistical test: those of the user, copies, overlaps and channels.
-SourceNames certain_groups(const SourceGroups& groups) {
-  return unite_groups(unite_groups(groups.with_copies, groups.overlaps), groups.channels);
-}
-
 // Groups that cut across the earlier specimens would join nearly all images, so they give way.
 void follow_earlier(const std::vector<SourcePair>& earlier, SourceGroups& groups) {
   const auto count = [](const SourceNames& names) { return count_parts(partition_of(names)); };
   SourceNames both = unite_groups(groups.united, earlier);
   if (both == groups.united) return;
-  SourceNames alone = unite_groups(certain_groups(groups), earlier);
+  SourceNames alone = unite_groups(unite_groups(groups.with_copies, groups.overlaps), earlier);
   const bool cut_across = 2 * count(both) <= std::min(count(alone), count(groups.united));
   groups.united = std::move(cut_across ? alone : both);
   groups.hidden.groups = partition_of(groups.united);
@@ -95,10 +89,10 @@ void infer_groups(const Tables& tables, const GroupRequest& request, const Sourc
   const Partition classes =
       partition_by(plain.size(), [&](std::uint32_t i) { return classes_of(tables.sources[i]); });
   groups.overlaps = similar.overlaps;
-  const Partition copies =
-      partition_of(unite_groups(unite_groups(plain, groups.copies), groups.channels));
-  groups.hidden = find_hidden_groups({plain, classes, columns}, similar.appearances, copies,
-                                     partition_of(certain_groups(groups)));
+  const Partition copies = partition_of(unite_groups(plain, groups.copies));
+  groups.hidden =
+      find_hidden_groups({plain, classes, columns}, similar.appearances, copies,
+                         partition_of(unite_groups(groups.with_copies, groups.overlaps)));
   groups.united = unite_groups(groups.with_copies, pairs_beyond(stated, groups.hidden.groups));
   const bool has_stated = std::ranges::contains(stated, true);
   if (!has_stated) follow_earlier(request.earlier.pairs_in(tables, groups.names, columns), groups);
@@ -163,8 +157,7 @@ void explain_unstated(SourceGroups& groups) {
     return groups.names[pair.second].contains('#');
   };
   groups.advice = "if several show one specimen or patient, give <group> or <groups>"_spelled;
-  if (!groups.hidden.taken.empty() || groups.hidden.follows_earlier || !groups.overlaps.empty() ||
-      !groups.channels.empty()) {
+  if (!groups.hidden.taken.empty() || groups.hidden.follows_earlier || !groups.overlaps.empty()) {
     groups.origin = evidence_for(groups.hidden);
     groups.advice =
         (groups.are_unknown ? "any other image counts as independent; " + groups.advice + "; "
@@ -243,15 +236,10 @@ SourceGroups find_groups(const Tables& tables, const std::map<std::string, std::
   groups.united = groups.with_copies = unite_groups(groups.given, groups.copies);
   const SourceNames files_with_copies = unite_groups(plain, groups.copies);
   groups.given_join = !refines(partition_of(groups.given), partition_of(files_with_copies));
-  if (groups.sought == Sought::overlaps) {
-    groups.channels = pairs_of_channel_files(
-        plain,
-        partition_by(plain.size(), [&](std::uint32_t i) { return compared[i].class_number; }));
-  }
   if (groups.sought == Sought::overlaps && groups.given_join && !has_stated) {
-    const SourceNames places =
-        unite_groups(unite_groups(files_with_copies, similar.overlaps), groups.channels);
-    groups.are_unknown = !places_most(partition_of(groups.united), partition_of(places));
+    groups.are_unknown =
+        !places_most(partition_of(groups.united),
+                     partition_of(unite_groups(files_with_copies, similar.overlaps)));
   } else if (groups.sought == Sought::overlaps) {
     infer_groups(tables, request, plain, stated, similar, groups);
   }

@@ -33,7 +33,6 @@ struct SourceGroups {
   bool are_unknown = false;
   Sought sought = Sought::copies;
   std::vector<SourcePair> copies, overlaps;
-  std::vector<SourcePair> channels;  // files whose names make them channels of one field
   HiddenGroups hidden;
 
   // For messages: where the groups come from ("from folders like ..."), and how to correct them.

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <format>
 #include <map>
 #include <set>
 #include <utility>
@@ -32,47 +33,52 @@ constexpr auto kChannelMarks = std::to_array<ChannelMark>({
     {R"(d\d\.)", R"(f\d\d)"},                       // Cellomics
     {R"(A\d\dZ\d+C\d\d)"},                          // Yokogawa
     {R"(wv [^)]+)"},                                // IN Cell
-    {R"((?i:dapi|hoechst|fitc|tritc|e?[gyrc]fp|mcherry|cy[2357]|tx?red|(?:af|alexa)\d{3}|\d{3}nm|)"
+    {R"((?i:dapi|hoechst|fitc|tritc|e?[gyrc]fp|mcherry|cy[2357]|tx?red|(?:af|alexa)\d{3}|(?-i:\d{3}nm)|)"
      R"(red|green|blue|yellow|bf|brightfield|phase|dic|dna|actin|tubulin)[-_ ./])",
      kNoLetterBefore},
 });
 
-using Field = std::vector<std::uint32_t>;  // its sources
+using TornField = std::vector<std::string>;  // the names of its sources
 
-// The fields that `mark` makes within each class. A quarter of the sources must be in fields,
-// because running numbers and words also match a mark now and then.
-std::vector<Field> fields_by(const ChannelMark& mark, std::span<const std::string> names,
-                             std::span<const std::uint32_t> classes) {
-  const RE2 pattern(std::string("(") + mark.after + ")" + mark.text);
-  std::map<std::pair<std::uint32_t, std::string>, Field> by_name;
-  for (std::uint32_t i = 0; i < names.size(); ++i) {
-    if (!RE2::PartialMatch(names[i], pattern)) continue;
+// The fields whose files are in several groups. A quarter of the sources must be in fields, because
+// running numbers and words also match a mark now and then.
+std::vector<TornField> torn_fields(std::span<const std::string> names,
+                                   std::span<const std::string> groups, const SourceTable& sources,
+                                   const ChannelMark& mark) {
+  const RE2 pattern(std::string("(") + mark.after + ")(" + mark.text + ")");
+  std::map<std::pair<std::uint32_t, std::string>, std::vector<std::size_t>> fields;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    re2::StringPiece found;
+    if (!RE2::PartialMatch(names[i], pattern, nullptr, &found)) continue;
+    if (RE2::FullMatch({found.end() - 1, 2}, R"(\d\d)")) continue;  // the start of a longer number
     std::string name = names[i];
     RE2::GlobalReplace(&name, pattern, "\\1\n");
-    by_name[{classes[i], name}].push_back(i);
+    fields[{sources[i].class_number, name}].push_back(i);
   }
   constexpr std::size_t kMostFilesOfField = 64;
-  std::vector<Field> fields;
+  std::vector<TornField> torn;
   std::size_t members = 0;
-  for (const auto& [name, field] : by_name) {
-    std::set<std::string_view> files;  // the pages of a file may have one name
-    for (const std::uint32_t i : field) files.insert(names[i]);
-    if (files.size() < 2 || files.size() > kMostFilesOfField) continue;
-    members += fields.emplace_back(field).size();
+  for (const auto& entry : fields) {
+    const std::vector<std::size_t>& field = entry.second;
+    if (field.size() < 2 || field.size() > kMostFilesOfField) continue;
+    members += field.size();
+    if (std::ranges::all_of(field, [&](std::size_t i) { return groups[i] == groups[field[0]]; }))
+      continue;
+    torn.emplace_back();
+    for (const std::size_t i : field) torn.back().push_back(names[i]);
   }
-  if (4 * members < names.size()) fields.clear();
-  return fields;
+  if (4 * members < names.size()) torn.clear();
+  return torn;
 }
 
 // The number of groups that `expression` makes of the fields; 0 if it divides one.
-std::size_t groups_of_fields(const std::string& expression, const SourceTable& sources,
-                             const std::vector<Field>& fields) {
+std::size_t groups_of_fields(const std::string& expression, const std::vector<TornField>& fields) {
   const GroupRule rule("(?s)" + expression);  // a name may have a line end
   std::set<std::string> groups;
-  for (const Field& field : fields) {
-    const std::string group = rule.group_of(std::string(sources.name(field[0])));
-    for (const std::size_t i : field) {
-      if (rule.group_of(std::string(sources.name(i))) != group) return 0;
+  for (const TornField& field : fields) {
+    const std::string group = rule.group_of(field[0]);
+    for (const std::string& name : field) {
+      if (rule.group_of(name) != group) return 0;
     }
     groups.insert(group);
   }
@@ -81,14 +87,13 @@ std::size_t groups_of_fields(const std::string& expression, const SourceTable& s
 
 // Captures the text before the mark or that after it, whichever tells more fields apart. Both
 // expressions match every name.
-std::string advice_on_fields(const std::string& mark, const SourceTable& sources,
-                             const std::vector<Field>& fields) {
+std::string expression_of_fields(const std::string& mark, const std::vector<TornField>& fields) {
   const std::string before = "^(.+?)(?:" + mark + "|$)";
   const std::string after = "^(?:.*" + mark + ")?(.+)";
-  const std::size_t by_start = groups_of_fields(before, sources, fields);
-  const std::size_t by_end = groups_of_fields(after, sources, fields);
-  if (std::max(by_start, by_end) < std::min<std::size_t>(2, fields.size())) return spelled("group");
-  return spelled("group", by_start >= by_end ? before : after);
+  const std::size_t by_start = groups_of_fields(before, fields);
+  const std::size_t by_end = groups_of_fields(after, fields);
+  if (std::max(by_start, by_end) < std::min<std::size_t>(2, fields.size())) return {};
+  return by_start >= by_end ? before : after;
 }
 
 }  // namespace
@@ -113,45 +118,35 @@ std::vector<std::string> marks_of_channels(const std::string& image,
   return {};
 }
 
-std::vector<SourcePair> pairs_of_channel_files(std::span<const std::string> names,
-                                               std::span<const std::uint32_t> classes) {
-  std::vector<SourcePair> pairs;
+std::optional<TornChannels> find_torn_channels(std::span<const std::string> names,
+                                               std::span<const std::string> groups,
+                                               const SourceTable& sources) {
   for (const ChannelMark& mark : kChannelMarks) {
-    const std::vector<Field> fields = fields_by(mark, names, classes);
-    // If a class had only one field, its mark would more likely be a running number.
-    std::map<std::uint32_t, int> of_class;
-    for (const Field& field : fields) ++of_class[classes[field[0]]];
-    for (const Field& field : fields) {
-      for (std::size_t k = 1; k < field.size() && of_class[classes[field[0]]] > 1; ++k)
-        pairs.emplace_back(field[0], field[k]);
-    }
+    std::vector<TornField> fields = torn_fields(names, groups, sources, mark);
+    if (fields.empty()) continue;
+    std::ranges::sort(fields[0]);
+    return TornChannels{
+        .statement = std::format("files such as {} and {} look like channels of one field, but are "
+                                 "different groups, so a field can be in several splits ({})",
+                                 fields[0][0], fields[0][1], count_of(fields.size(), "field")),
+        .fields = fields.size(),
+        .expression = expression_of_fields(mark.text, fields),
+        .marks = marks_of_channels(fields[0][0], fields[0])};
   }
-  return pairs;
+  return std::nullopt;
 }
 
 std::string note_on_channel_files(const SourceTable& sources) {
-  std::vector<std::string> names;
-  std::vector<std::uint32_t> classes;
+  std::vector<std::string> names, groups;
   for (std::size_t i = 0; i < sources.size(); ++i) {
     names.emplace_back(sources.name(i));
-    classes.push_back(sources[i].class_number);
+    groups.emplace_back(sources.group(i));
   }
-  for (const ChannelMark& mark : kChannelMarks) {
-    std::vector<Field> fields = fields_by(mark, names, classes);
-    std::erase_if(fields, [&](const Field& field) {
-      return std::ranges::all_of(
-          field, [&](std::uint32_t i) { return sources.group(i) == sources.group(field[0]); });
-    });
-    if (fields.empty()) continue;
-    return "files such as " + std::string(sources.name(fields[0][0])) + " and " +
-           std::string(sources.name(fields[0][1])) +
-           " look like channels of one field, but are different groups, so a field can be in "
-           "several splits (" +
-           count_of(fields.size(), "field") + "); keep them together with " +
-           advice_on_fields(mark.text, sources, fields) +
-           ", or join them with <channel_files>"_spelled;
-  }
-  return {};
+  const std::optional<TornChannels> torn = find_torn_channels(names, groups, sources);
+  if (!torn) return {};
+  return torn->statement + "; keep them together with " +
+         (torn->expression.empty() ? spelled("group") : spelled("group", torn->expression)) +
+         ", or join them with <channel_files>"_spelled;
 }
 
 }  // namespace frag

@@ -13,6 +13,8 @@
 #include "libfrag/base/text.h"
 #include "libfrag/dataset/split/assign.h"
 #include "libfrag/ingest/groups/group_table.h"
+#include "libfrag/ingest/read/group_channels.h"
+#include "libfrag/ingest/survey/proposal.h"
 #include "libfrag/labels/image_table.h"
 
 namespace frag {
@@ -117,6 +119,27 @@ Partition reconcile_splits(const Tables& tables, bool asks, StatedSplits& stated
   doubt.remedy.words = "the splits stay as you have stated them";
   groups.warnings.push_back(doubt);
   return united(copies, intersected(found, partition_of(stated)));
+}
+
+// Names cannot tell channels from wells or dishes, whose images must not be joined by their number.
+void require_channels_together(const Tables& tables, const SourceGroups& groups) {
+  if (groups.sought != Sought::overlaps || tables.recipe.labels.within_sources() ||
+      tables.recipe.split == "test")
+    return;
+  std::optional<TornChannels> torn =
+      find_torn_channels(groups.names, groups.united, tables.sources);
+  if (!torn || torn->fields < 2) return;
+  Notice question("channel_files", torn->statement);
+  for (std::string& mark : torn->marks) mark = literal_expression(mark);
+  if (!torn->marks.empty()) {
+    question.answers.push_back({"join the files of each field into one image",
+                                {{"channel-files", join(torn->marks, ",")}}});
+  }
+  if (!torn->expression.empty())
+    question.answers.push_back({"each field is a specimen", {{"group", torn->expression}}});
+  question.answers.push_back(answer_by_image());
+  question.answers.push_back(answer_by_table());
+  throw Error(Errc::bad_input, question);
 }
 
 void require_classes_in_splits(const Tables& tables, const SourceGroups& groups,

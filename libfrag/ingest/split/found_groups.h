@@ -21,6 +21,10 @@ using StatedSplits = std::vector<std::optional<std::string>>;  // per source; nu
 Partition reconcile_splits(const Tables& tables, bool asks, StatedSplits& stated,
                            SourceGroups& groups);
 
+// Throws a question (Errc::bad_input) if a search has left files that look like the channels of one
+// field in different groups. With masks or outlines, the survey has already joined such files.
+void require_channels_together(const Tables& tables, const SourceGroups& groups);
+
 // Throws a question (Errc::bad_input) if guessed groups leave a class out of train or test. First
 // writes the groups to `table` (or NAME-2.csv, if that differs), so that an answer can accept them.
 void require_classes_in_splits(const Tables& tables, const SourceGroups& groups,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Many layouts give the same images, classes, specimens and splits through every interface."""
+"""Ten layouts give the same images, classes, specimens and splits through every interface."""
 
 import json
 import os
@@ -37,11 +37,6 @@ def with_overlaps():
                 )
 
 
-def with_channel_files():
-    for seed in 1, 2:
-        strangers(f"{{c}}/A0{{i}}_w{seed}.png", seed=seed)
-
-
 def with_test_folder():
     strangers("train/{c}/{i}.png")
     strangers("test/{c}/{i}.png", 3, seed=1)
@@ -72,7 +67,6 @@ LAYOUTS = {
     "patients in folders": (lambda: patients("{c}/case{p}/{f}.png"), DRAWN, 48, 12, None),
     "copies": (with_copies, DRAWN, 17, 16, None),
     "overlaps": (with_overlaps, DRAWN, 20, 10, None),
-    "a file per channel": (with_channel_files, DRAWN, 32, 16, None),
     "a test folder": (with_test_folder, TILES, 22, 22, 6),
     "a copy of a test image": (with_copy_of_test, TILES, 23, 22, 7),
     "a table": (with_table, DRAWN, 48, 12, None),
@@ -147,20 +141,8 @@ def check_layout(name, make, keys, images, specimens, tested):
     os.chdir("..")
 
 
-def check_later_channel():
-    """A channel that arrives later joins its field, although the first cut saw no fields."""
-    strangers("later/{c}/A0{i}_w1.png", seed=1)
-    program("frag", "cut", "later", "later.frag", *options_of(DRAWN))
-    strangers("later/{c}/A0{i}_w2.png", seed=2)
-    program("frag", "update", "later", "later.frag")
-    table = table_of("later.frag")
-    assert len(table) == 32 and len({group for _, group, _ in table.values()}) == 16, table
-    assert all(row == table[name.replace("_w2", "_w1")] for name, row in table.items()), table
-
-
 with tempfile.TemporaryDirectory() as work:
     os.chdir(work)
     samples.encoder()
-    check_later_channel()
     for title, layout in LAYOUTS.items():
         check_layout(title, *layout)

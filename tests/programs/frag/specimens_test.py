@@ -76,6 +76,15 @@ def check_too_few_specimens():
     assert groups == {"--groups d.frag.groups.csv": 7, "--group '(.*)'": 30, "--split train": 7}
 
 
+def check_channel_files():
+    for channel in 1, 2:
+        strangers(f"in/{{c}}/A0{{i}}_w{channel}.png", seed=channel)
+    for more in [], ["--anonymous"]:
+        assert "A00_w1.png and " in cut(*more, status=3)
+    found = [(len(sources("d.frag")), len(parts("d.frag"))) for _ in answers_to(cut(status=3))]
+    assert found == [(16, 16), (32, 16), (32, 32)], found
+
+
 def check_specimens_across_folders():
     patients("in/train/{c}/patient-{p}_{f}.png", fields=range(3))
     patients("in/test/{c}/patient-{p}_{f}.png", fields=[3])

@@ -47,6 +47,7 @@ TEST_CASE("files that are channels of a field get a note whose --group unites ea
 }
 
 TEST_CASE("running numbers and wells are no channels") {
-  for (const char* pattern : {"a/%_patch@.png", "a/%pic@.png", "a/r0%c0@.tif", "a/p%_C0@.tif"})
+  for (const char* pattern : {"a/%_patch@.png", "a/%pic@.png", "a/r0%c0@.tif", "a/p%_C0@.tif",
+                              "a/cell_c0@%.png", "a/img_w@%.png", "a/10@nM_%.tif"})
     CHECK(note_on_channel_files(channel_sources(pattern)).empty());
 }

@@ -117,7 +117,7 @@ std::vector<std::vector<std::uint32_t>> further_folds(std::vector<LabelledSource
     for (LabelledSource& one : all) one.may_test = !tested.contains(one.group);
     fold = sources_to_test(all, seed);
     // A network that lacks most of the images would say little about the delivered one.
-    const bool is_too_large = fold.size() > std::max(first.size(), all.size() / 2);
+    const bool is_too_large = fold.size() > first.size() && 5 * fold.size() >= 3 * all.size();
     if (fold.empty() || is_too_large || tested.size() >= kCrossValidatedGroups) return folds;
   }
 }

@@ -23,7 +23,7 @@ std::vector<std::uint32_t> sources_to_test(std::span<const LabelledSource> all, 
 
 // Returns the held-out sources of each further fold of a cross-validation that begins with `first`.
 // Folds of other groups are added until kCrossValidatedGroups are tested or none can be spared.
-// No fold has more than half of the images, unless `first` has too.
+// They end before a fold that has three fifths of the images and is larger than `first`.
 std::vector<std::vector<std::uint32_t>> further_folds(std::vector<LabelledSource> all,
                                                       const std::vector<std::uint32_t>& first,
                                                       std::uint64_t seed);
