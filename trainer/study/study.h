@@ -118,7 +118,7 @@ struct StudyMeasure {
   std::optional<std::size_t> size{};         // its place in kSizeMeasures
   std::optional<ObjectQuestion> question{};  // instead of `size`, for a measure of objects
   double saturated = 0, without_value = 0;   // shares of objects; the most in any condition
-  double indented = 0;                       // as in RegionSizes; the most in any condition
+  double indented = 0;                       // the highest share of concave regions in a condition
   bool has_doubt = false;                    // the study's own data cast doubt on it; see `reason`
   bool is_only_unproven = false;       // doubtful only because the classifier's test was small
   bool has_heavy_weights = false;      // a few large, heavily weighted regions decide it

@@ -8,7 +8,8 @@
 
 namespace frag::trainer::of_objects {
 
-// A verdict warns if a class's share of an image's objects is off by more than this, on average.
+// A verdict warns if a class's share of an image's objects is off by more than this, as a mean over
+// the images that are weighted by their labelled objects.
 inline constexpr double kMostErrorOfShare = 0.05;
 
 extern const TaskMeasures kMeasures;

@@ -16,7 +16,7 @@ namespace frag::trainer {
 // The number and sizes of one class's regions in the predicted maps, next to those in the masks.
 struct SizeVerdict {
   std::size_t regions = 0;  // the number of whole regions in the masks
-  double indented = 0;      // RegionSizes::indented() of the masks
+  double indented = 0;      // the share of the class's labelled area in concave regions, 0 to 1
   bool clustered = false;   // the labels tell objects apart, and many objects seem to touch
   // The kSizeMeasures of masks and maps, with lengths in pixels. Absent if nothing was measured.
   std::array<std::optional<double>, kSizeMeasures.size()> labelled{}, mapped{};

@@ -49,7 +49,7 @@ Box box_of_all(std::span<const BoxToMap> tiles);
 
 struct PixelsWanted {
   bool probabilities = false, features = false;
-  int views = 1;  // of a network, as in Network::map_pixels()
+  int views = 1;  // a network averages 1, 2 (mirrored) or 8 (also turned) views of each box
 };
 
 // Maps each box with the packed classifier, and calls `visit` on any thread, with the index in

@@ -21,7 +21,7 @@ namespace frag::trainer {
 inline constexpr std::int64_t kMarginOfNetwork = 64;
 
 struct TilesWanted {
-  int views = 1;           // as in Network::map_pixels()
+  int views = 1;           // 1, 2 (mirrored) or 8 (also turned) views of a tile are averaged
   std::int64_t block = 0;  // edge of the blocks to describe for PixelFamiliarity; 0: none
 };
 

@@ -20,7 +20,7 @@ using models::Integers;
 class Steps;
 class Term;
 
-// Writes the call function(operands...), with a name as for ScriptBody::add().
+// Writes the call function(operands...). `function` is an ATen overload, such as "add.Tensor".
 Term combined(const char* function, const std::vector<Term>& operands);
 
 // A tensor of a program, or a number that becomes one. The operands of an operator are both whole

@@ -19,10 +19,10 @@ struct EvaluationRequest {
   std::uint64_t seed = kEvaluationSeed;     // for the sample and for the intervals' resampling
   // by_class samples all classes equally; none keeps their frequencies in the split.
   Balance balance = Balance::by_class;
-  int views = 1;        // of each fragment, as in Network::probabilities
+  int views = 1;        // mirrored or turned views of each fragment that are averaged
   bool as_cut = false;  // use the dataset's fragments, even if training cut them otherwise
   std::optional<Precision> precision = {};
-  double target_accuracy = kDefaultTargetAccuracy;  // as in Trial
+  double target_accuracy = kDefaultTargetAccuracy;  // wanted of the confident answers
 };
 
 struct Measurement : Evaluation {

@@ -26,7 +26,7 @@ struct Viewed {
   std::vector<ViewOutputs> scales;
   std::vector<float> probabilities;  // [views of the shown scale, classes]
   std::vector<double> unfamiliar;    // a distance per view of the first scale, or empty
-  std::vector<float> moments;        // of the image's first view, as in FragmentSet
+  std::vector<float> moments;        // each channel's mean and variance in the first view
   std::vector<PictureRemark> remarks;
   std::vector<double> feature_sums;  // over the views: [scales, features]
 

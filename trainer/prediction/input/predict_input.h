@@ -23,7 +23,7 @@ struct PredictInput {
   std::vector<std::string> places;  // paths of images, folders or datasets; or else `images`
   std::span<const NamedPixels> images;
   std::string weights;                 // a digest of the model's weights
-  std::vector<std::string> methods{};  // as in MeasuredResult, if one is written
+  std::vector<std::string> methods{};  // sentences for the Methods of a study, if one follows
   GivenMasks masks{};                  // with a pattern, they take the place of a model
 };
 

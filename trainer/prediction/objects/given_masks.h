@@ -13,7 +13,7 @@
 namespace frag::trainer {
 
 struct GivenMasks {
-  std::string pattern;  // names each image's file, as for sidecar_of()
+  std::string pattern;  // names the mask of each image, such as "masks/{stem}.tif"
   bool missing_are_empty = false;
   bool are_detections = false;  // QuPath's detections count, and its annotations do not
   bool is_shared = false;       // one file of COCO or VIA has the outlines of all images

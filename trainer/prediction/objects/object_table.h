@@ -19,7 +19,7 @@ struct ObjectTable {
   MapRegions shapes{};
   std::vector<std::string> channels{};
   std::vector<ObjectLevels> levels{};  // [objects, channels], over the pixels of the map
-  int bits = 0;                        // of the levels, as in LevelBlock
+  int bits = 0;                        // of the levels: 8, 16, or 32 for floating point
   bool has_solidity = true;            // false for a table of 0.7.0, which has only the convexity
 
   void erase_smaller(double least_area);

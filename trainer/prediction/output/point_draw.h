@@ -29,7 +29,7 @@ class PointDraw {
 
  private:
   const std::filesystem::path table_;
-  const std::int64_t shrink_;  // as for picture_of_point()
+  const std::int64_t shrink_;  // the surroundings shown of each point grow with this factor
   PointRecord record_;
   std::vector<std::string> pictures_;  // per point, as HTML
   ClassAreas areas_;

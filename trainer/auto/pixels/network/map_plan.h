@@ -22,7 +22,8 @@ struct LabelledArea {
   bool is_reduced = false;  // the images are slides whose resolution was chosen when they were cut
 };
 
-// Measures `windows`, which must not be empty. The caller sets `is_reduced`.
+// Returns the area of `windows`, the width of their thinnest class, the median edge of their images
+// and the kind of their labels. `windows` must not be empty. The caller sets `is_reduced`.
 LabelledArea area_of(const std::vector<Window>& windows, const SourceTable& sources);
 
 // How a U-Net sees images: reduced by the factor `shrink`, in squares of `input` pixels a side.
