@@ -319,8 +319,8 @@ void add_project_routes(http::Router& router, Project& project, Tasks& tasks, La
     return Json::object();
   });
   add("GET", "/v1/uploads/{number}/columns", [&](Asked request) {
-    return titles_of_table(project, {{"upload", whole_number_in(request, "number")},
-                                     {"name", text_in(request, "name")}});
+    return titles_of_design(project, {{"upload", whole_number_in(request, "number")},
+                                      {"name", text_in(request, "name")}});
   });
   add("GET", "/v1/plate-map", [&](Asked request) {
     Json table{{"name", text_in(request, "name")}};

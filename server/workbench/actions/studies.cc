@@ -156,7 +156,7 @@ TaskPlan plan_study(const Project& project, const Task& task) {
   return {command, {}, finish};
 }
 
-Json titles_of_table(const Project& project, const Json& table) {
+Json titles_of_design(const Project& project, const Json& table) {
   const fs::path file = file_of_table(project, table);
   const auto rate = [](std::span<const std::string> row) {
     return std::ssize(row) - std::ranges::count(row, "") > 1 ? kCompleteHeader : 0;

@@ -23,7 +23,7 @@ TaskPlan plan_study(const Project& project, const Task& task);
 
 // Returns the column titles of the file `table["name"]`, in `table["upload"]` or else among the
 // images. HttpError 400 if it has fewer than two; errors as read_table().
-Json titles_of_table(const Project& project, const Json& table);
+Json titles_of_design(const Project& project, const Json& table);
 // Reads `table` ("name", perhaps "upload") as a plate map. Returns its "titles" and its "wells",
 // each with "plate", "well" and "cells"; both are empty for another table. Errors as read_table().
 Json plate_map_in_table(const Project& project, const Json& table);
