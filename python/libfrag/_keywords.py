@@ -519,7 +519,7 @@ class StudyOptions(_EvaluateExportMeasurePredictReportStudy, _PredictStudy, tota
     """New name of a condition, level or factor; may be repeated."""
     report: str | Sequence[str] | None
     """Measurement for the plot, the warnings and the Methods, as in share:pore, d50 or pore; may be
-    repeated (default: all)."""
+    repeated (default: the shares of the classes, or the count and size of objects)."""
     show_images: bool | None
     """Plot each image faintly behind its specimen."""
     specimen: str | None
