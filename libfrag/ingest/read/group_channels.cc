@@ -33,8 +33,8 @@ constexpr auto kChannelMarks = std::to_array<ChannelMark>({
     {R"(d\d\.)", R"(f\d\d)"},                       // Cellomics
     {R"(A\d\dZ\d+C\d\d)"},                          // Yokogawa
     {R"(wv [^)]+)"},                                // IN Cell
-    {R"((?i:dapi|hoechst|fitc|tritc|e?[gyrc]fp|mcherry|cy[2357]|tx?red|(?:af|alexa)\d{3}|(?-i:\d{3}nm)|)"
-     R"(red|green|blue|yellow|bf|brightfield|phase|dic|dna|actin|tubulin)[-_ ./])",
+    {R"((?i:dapi|hoechst|fitc|tritc|e?[gyrc]fp|mcherry|cy[2357]|tx?red|(?:af|alexa)\d{3}|)"
+     R"((?-i:\d{3}nm)|red|green|blue|yellow|bf|brightfield|phase|dic|dna|actin|tubulin)[-_ ./])",
      kNoLetterBefore},
 });
 
