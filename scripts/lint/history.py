@@ -37,13 +37,13 @@ def old_files(base: str) -> set[Path]:
             return old_at[commit]
         return set(git_fields("ls-tree", "-r", "--name-only", commit))  # `base` or an ancestor
 
+    head = output_of("git", "rev-parse", "HEAD").strip()  # once, since it may move meanwhile
     # One comparison with `base` would lose the files that were moved and later rewritten.
-    log = output_of("git", "rev-list", "--topo-order", "--reverse", "--parents", f"{base}..HEAD")
+    log = output_of("git", "rev-list", "--topo-order", "--reverse", "--parents", f"{base}..{head}")
     for commit, *parents in map(str.split, log.splitlines()):
         old_at[commit] = set()
         for parent in parents:
             old_at[commit] |= follow(old_in(parent), parent, commit)
-    head = output_of("git", "rev-parse", "HEAD").strip()
     return {ROOT / name for name in follow(old_in(head), "--cached", head)}
 
 
