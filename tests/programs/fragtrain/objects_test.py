@@ -171,7 +171,8 @@ def train_on_grid():
     (job,) = (one for one in ask("/v1/jobs")["jobs"] if "auto " in one["name"])
 
     shutil.copytree("shared", "stopped")
-    line = "fragtrain auto cells -o stopped --per pixel --frozen --from-scratch --independent"
+    write_discs("single", [0])  # which cannot test a network
+    line = "fragtrain auto single -o stopped --per pixel --from-scratch --minutes 0.01"
     for number, stays in (job["job"] - 1, True), (job["job"], False):  # the first is another job
         record = {"job": number, "name": job["name"]}
         Path("stopped/auto-training").mkdir(exist_ok=True)
